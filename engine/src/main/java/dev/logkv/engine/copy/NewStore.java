@@ -6,6 +6,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogEnd;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.SegmentCopy;
 import dev.logkv.engine.version.Manifest;
 import dev.logkv.engine.version.Version;
@@ -51,10 +52,12 @@ final class NewStore {
         void copy(String name, FileCopies copies) throws IOException;
     }
 
+    private final Directory source;
     private final Directory target;
     private final FileCopies copies;
 
     private NewStore(Directory source, Directory target) {
+        this.source = source;
         this.target = target;
         this.copies = new FileCopies(source, target);
     }
@@ -120,6 +123,8 @@ final class NewStore {
             copies.copied(content.last().writeTo(last, content.end()));
             copies.force(last::force);
         }
+        LostFeeds.mark(
+                target, content.storeId(), LostFeeds.namesIn(source), content.end().millis());
         copies.force(target::sync);
         copies.force(() -> createManifest(content, branch));
     }

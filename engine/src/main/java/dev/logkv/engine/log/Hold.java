@@ -34,6 +34,9 @@ public record Hold(
     /** How long a file is kept unless told: seven days, in milliseconds. */
     public static final long AGE_MILLIS_MAX = 7L * 24 * 60 * 60 * 1000;
 
+    /** The position of a marker: after every segment. On disk: never change. */
+    private static final LogPosition NOWHERE = new LogPosition(Long.MAX_VALUE, 0, 1);
+
     public Hold {
         if (bytesMax < 0 || ageMillisMax < 0) {
             throw new IllegalArgumentException(
@@ -47,6 +50,16 @@ public record Hold(
             String name, UUID storeId, UUID branch, LogPosition from, long nowMillis) {
         return new Hold(
                 name, storeId, branch, from, BYTES_MAX, AGE_MILLIS_MAX, nowMillis, nowMillis);
+    }
+
+    /** Returns a hold that only records its name, and keeps nothing. */
+    public static Hold marker(String name, UUID storeId, long nowMillis) {
+        return create(name, storeId, NO_BRANCH, NOWHERE, nowMillis);
+    }
+
+    /** Returns whether this is a {@link #marker}. */
+    public boolean isMarker() {
+        return from.segment() == NOWHERE.segment();
     }
 
     /** Returns this hold at another place. */

@@ -31,6 +31,10 @@ public final class HoldDump {
         text.line("  name            %s", name);
         text.line("  store           %s", hold.storeId());
         text.line("  created         %s", Instant.ofEpochMilli(hold.createdMillis()));
+        if (hold.isMarker()) {
+            text.line("  keeps           nothing: it only records the name");
+            return;
+        }
         text.line("  moved           %s", Instant.ofEpochMilli(hold.movedMillis()));
         text.line(
                 "  from            sequence %,d, at offset %,d of %s",

@@ -44,7 +44,7 @@ final class HoldWatch {
         for (String name : holds.names()) {
             try {
                 Hold hold = holds.read(name);
-                if (hold != null) {
+                if (hold != null && !hold.isMarker()) {
                     found.add(hold);
                     told.remove(name);
                 }
