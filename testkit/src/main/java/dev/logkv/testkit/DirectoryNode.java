@@ -1,5 +1,6 @@
 package dev.logkv.testkit;
 
+import dev.logkv.engine.fs.LocalLocks;
 import dev.logkv.testkit.PendingOperation.Create;
 import dev.logkv.testkit.PendingOperation.OfDirectory;
 import dev.logkv.testkit.PendingOperation.Rename;
@@ -28,6 +29,8 @@ final class DirectoryNode {
     final List<OfDirectory> pending = new ArrayList<>();
 
     @Nullable SimulatedDirectory lockedBy;
+
+    final LocalLocks locks = new LocalLocks();
 
     /** Who keeps files from being used again. */
     final Set<SimulatedDirectory> readers = new HashSet<>();

@@ -2,6 +2,7 @@ package dev.logkv.testkit;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.NamedLock;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.fs.SyncedOutput;
 import java.io.IOException;
@@ -90,7 +91,7 @@ final class SimulatedDirectory implements Directory {
 
     private StoreFile open(String name, Inode inode) {
         inode.opened++;
-        return new SimulatedFile(fs, inode, name);
+        return new SimulatedFile(fs, node, inode, name);
     }
 
     @Override
@@ -196,6 +197,18 @@ final class SimulatedDirectory implements Directory {
                 throw new LogKVException.Locked(node.path, "by this process");
             }
             node.lockedBy = this;
+        }
+    }
+
+    @Override
+    public @Nullable NamedLock tryLock(String name, NamedLock.Mode mode) {
+        return node.locks.tryLock(name, mode);
+    }
+
+    @Override
+    public boolean hasWriter() {
+        synchronized (fs) {
+            return node.lockedBy != null;
         }
     }
 

@@ -6,17 +6,22 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** An open file of the simulation. */
 final class SimulatedFile implements StoreFile {
 
     private final SimulatedFileSystem fs;
+    private final DirectoryNode directory;
+    private final Path directoryPath;
     private final Inode inode;
     private final String name;
     private boolean closed;
 
-    SimulatedFile(SimulatedFileSystem fs, Inode inode, String name) {
+    SimulatedFile(SimulatedFileSystem fs, DirectoryNode directory, Inode inode, String name) {
+        this.directory = directory;
+        this.directoryPath = directory.path;
         this.fs = fs;
         this.inode = inode;
         this.name = name;
@@ -25,6 +30,14 @@ final class SimulatedFile implements StoreFile {
     @Override
     public String name() {
         return name;
+    }
+
+    @Override
+    public boolean isCurrent() throws IOException {
+        synchronized (fs) {
+            checkOpen();
+            return directory.path.equals(directoryPath) && directory.current.get(name) == inode;
+        }
     }
 
     @Override

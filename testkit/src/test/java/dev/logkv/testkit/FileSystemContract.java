@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.fs.NamedLock;
+import dev.logkv.engine.fs.NamedLock.Mode;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.fs.SyncedOutput;
 import java.io.IOException;
@@ -60,6 +62,49 @@ abstract class FileSystemContract {
         assertThatThrownBy(() -> directory.create("f"))
                 .isInstanceOf(FileAlreadyExistsException.class);
         assertThat(contentOf("f")).isEqualTo("old");
+    }
+
+    @Test
+    void isCurrent_nameGivenToAnotherFile_isFalse() throws IOException {
+        try (StoreFile created = directory.create("f");
+                StoreFile opened = directory.open("f")) {
+            assertThat(created.isCurrent()).isTrue();
+            assertThat(opened.isCurrent()).isTrue();
+            directory.rename("f", "g");
+            assertThat(opened.isCurrent()).isFalse();
+            createWith("f", "");
+            assertThat(created.isCurrent()).isFalse();
+            assertThat(opened.isCurrent()).isFalse();
+        }
+    }
+
+    @Test
+    void tryLock_sharedAndExclusive_conflictByName() throws IOException {
+        try (Directory other = fs.openDirectoryForReading(directory.path())) {
+            try (NamedLock first = directory.tryLock("a", Mode.SHARED);
+                    NamedLock second = other.tryLock("a", Mode.SHARED);
+                    NamedLock third = other.tryLock("b", Mode.EXCLUSIVE)) {
+                assertThat(new Object[] {first, second, third}).doesNotContainNull();
+                assertThat(other.tryLock("a", Mode.EXCLUSIVE)).isNull();
+                assertThat(other.tryLock("b", Mode.EXCLUSIVE)).isNull();
+                assertThat(directory.tryLock("b", Mode.SHARED)).isNull();
+            }
+            try (NamedLock free = other.tryLock("a", Mode.EXCLUSIVE)) {
+                assertThat(free).isNotNull();
+            }
+            assertThat(directory.isEmpty()).isTrue();
+        }
+    }
+
+    @Test
+    void hasWriter_lockTakenAndReleased_followsIt() throws IOException {
+        try (Directory other = fs.openDirectoryForReading(directory.path())) {
+            assertThat(other.hasWriter()).isFalse();
+            directory.lock();
+            assertThat(other.hasWriter()).isTrue();
+            directory.close();
+            assertThat(other.hasWriter()).isFalse();
+        }
     }
 
     @Test

@@ -152,7 +152,7 @@ public interface Directory extends AutoCloseable {
      * so that they can be read meanwhile. They may still be appended to, renamed and deleted.
      * Without it, what is read may turn into something else. For a process that has not locked it.
      *
-     * @throws LogKVException.Locked if nothing can be read while somebody writes, as on Windows
+     * @throws LogKVException.Locked if the writer keeps readers out for many seconds
      */
     void share() throws IOException;
 
@@ -163,6 +163,26 @@ public interface Directory extends AutoCloseable {
      * @return ends it; or null if there are readers, or may be
      */
     @Nullable Exclusion exclude() throws IOException;
+
+    /**
+     * Takes a named advisory lock without waiting. It works between processes, class loaders and
+     * callers in one JVM, is not reentrant, and is independent of {@link #close}.
+     *
+     * <p>A shared lock needs only read permission; where the lock file is missing and cannot be
+     * created, it is granted without effect. On POSIX systems other processes stop seeing the lock
+     * if its process copies the lock file, or if that is deleted.
+     *
+     * @param name any text; no file is created for it
+     * @return null if a conflicting lock is held
+     */
+    @Nullable NamedLock tryLock(String name, NamedLock.Mode mode) throws IOException;
+
+    /**
+     * Returns whether any process holds the {@link #lock} now. Never makes a starting writer fail.
+     * Misses a writer in another container or on another machine that does not hold the named lock
+     * described in docs/format/lock.md.
+     */
+    boolean hasWriter() throws IOException;
 
     /** A moment in which nobody else reads. */
     @FunctionalInterface

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.NamedLock.Mode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A directory on disk. */
@@ -37,6 +39,17 @@ final class DiskDirectory implements Directory {
                     StandardOpenOption.WRITE,
                     StandardOpenOption.CREATE_NEW);
 
+    /** The named lock that shows {@link #hasWriter} a writer. Between processes: never rename. */
+    private static final String WRITER = "LOCK";
+
+    /** A writer excludes readers while it renames a file and syncs a page, seldom for longer. */
+    private static final int SHARE_ATTEMPTS = 2_000;
+
+    /** {@link #hasWriter} holds the writer's named lock between two system calls. */
+    private static final int WRITER_ATTEMPTS = 200;
+
+    private static final long RETRY_NANOS = 5_000_000;
+
     private final Path path;
 
     /** Null where the file system has no such. */
@@ -47,7 +60,10 @@ final class DiskDirectory implements Directory {
     private volatile @Nullable DirectoryLock lock;
 
     /** Guarded by this. */
-    private @Nullable ReadersLock readers;
+    private @Nullable NamedLock readers;
+
+    /** Guarded by this. */
+    private @Nullable NamedLock writer;
 
     /**
      * @param path an existing directory
@@ -105,7 +121,7 @@ final class DiskDirectory implements Directory {
         String name = entry.getFileName().toString();
         return name.equals(LOCK_FILE)
                 || name.equals(DirectoryLock.UNFINISHED)
-                || name.equals(ReadersLock.NAME);
+                || name.equals(RangeLocks.NAME);
     }
 
     @Override
@@ -121,18 +137,21 @@ final class DiskDirectory implements Directory {
             if (inode != null) {
                 inode.own(file);
             }
+            return new GuardedFile(new DiskFile(FileIdentity.of(file), channel), this);
         } catch (Throwable failure) {
             channel.close();
             throw failure;
         }
-        return new GuardedFile(new DiskFile(name, channel), this);
     }
 
     @Override
     public StoreFile open(String name) throws IOException {
         Path file = resolveInPlace(name);
-        FileChannel channel = FileFailure.explained(file, () -> FileChannel.open(file, options));
-        return new GuardedFile(new DiskFile(name, channel), this);
+        DiskFile opened =
+                FileFailure.explained(
+                        file,
+                        () -> new DiskFile(FileIdentity.of(file), FileChannel.open(file, options)));
+        return new GuardedFile(opened, this);
     }
 
     /** {@inheritDoc} Only Linux promises what is needed; elsewhere a force does more. */
@@ -233,69 +252,73 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void lock() throws IOException {
-        DirectoryLock taken = FileFailure.explained(path, () -> DirectoryLock.acquire(path));
+        lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path));
         try {
-            if (inode == null) {
-                excludeForGood();
-            } else {
-                prepareReaders(inode);
-            }
-        } catch (Throwable failure) {
-            taken.release();
-            throw failure;
-        }
-        lock = taken;
-    }
-
-    /**
-     * Windows deletes no file that somebody has mapped, so there is a writer or there are readers.
-     */
-    private void excludeForGood() throws IOException {
-        readers = ReadersLock.exclude(path, null);
-        if (readers == null) {
-            throw new LogKVException.Locked(path, "by a process that reads it");
-        }
-    }
-
-    private void prepareReaders(Inode present) {
-        try {
-            ReadersLock.prepare(path, present);
+            writer = await(RangeLocks.rangeOf(WRITER, inode), Mode.EXCLUSIVE, WRITER_ATTEMPTS);
         } catch (IOException e) {
-            // A full device. Readers make the file themselves.
+            // A full disk. Readers create the file themselves, and find the writer's name in LOCK.
         }
+    }
+
+    @Override
+    public @Nullable NamedLock tryLock(String name, Mode mode) throws IOException {
+        checkInPlace();
+        return await(RangeLocks.rangeOf(name, inode), mode, 1);
+    }
+
+    @Override
+    public boolean hasWriter() throws IOException {
+        try (NamedLock probe = tryLock(WRITER, Mode.SHARED)) {
+            if (probe == null) {
+                return true;
+            }
+        }
+        return DirectoryLock.holderOf(path) != null;
     }
 
     @Override
     public synchronized void share() throws IOException {
         if (readers == null) {
-            readers = FileFailure.explained(path, () -> ReadersLock.join(path, inode));
+            readers = await(RangeLocks.READERS, Mode.SHARED, SHARE_ATTEMPTS);
+        }
+        if (readers == null) {
+            throw new LogKVException.Locked(
+                    path, "by a process that does not let others read meanwhile");
         }
     }
 
     /** {@inheritDoc} Where the file cannot be had, a file that might be read is not used again. */
     @Override
     public @Nullable Exclusion exclude() {
-        if (inode == null) {
-            return () -> {}; // readers are kept out for good
-        }
         try {
-            ReadersLock taken = ReadersLock.exclude(path, inode);
-            return taken == null ? null : taken::leave;
+            NamedLock taken = RangeLocks.tryLock(path, RangeLocks.READERS, Mode.EXCLUSIVE);
+            return taken == null ? null : taken::close;
         } catch (IOException e) {
             return null;
         }
     }
 
+    private @Nullable NamedLock await(long range, Mode mode, int attempts) throws IOException {
+        try {
+            NamedLock taken = RangeLocks.tryLock(path, range, mode);
+            for (int i = 1; taken == null && i < attempts; i++) {
+                LockSupport.parkNanos(RETRY_NANOS);
+                taken = RangeLocks.tryLock(path, range, mode);
+            }
+            return taken;
+        } catch (IOException e) {
+            throw FileFailure.explained(path, e);
+        }
+    }
+
     @Override
     public synchronized void close() throws IOException {
-        ReadersLock shared = readers;
-        readers = null;
         DirectoryLock held = lock;
         lock = null;
-        try {
-            if (shared != null) {
-                shared.leave();
-            }
+        try (NamedLock _ = readers;
+                NamedLock _ = writer) {
+            readers = null;
+            writer = null;
         } finally {
             if (held != null) {
                 held.release();
@@ -347,7 +370,7 @@ final class DiskDirectory implements Directory {
     private Path resolve(String name) {
         Path file = path.resolve(name);
         if (name.equals(LOCK_FILE)
-                || name.equals(ReadersLock.NAME)
+                || name.equals(RangeLocks.NAME)
                 || !path.equals(file.getParent())) {
             throw new IllegalArgumentException("'" + name + "' is not the name of a store's file");
         }

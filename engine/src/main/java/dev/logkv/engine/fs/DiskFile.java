@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import org.jspecify.annotations.Nullable;
 
 /** An open file on disk. */
 final class DiskFile implements StoreFile {
@@ -36,6 +37,9 @@ final class DiskFile implements StoreFile {
     private final FileChannel channel;
     private final boolean isMappingForced;
 
+    /** Null for a file without a name. */
+    private final @Nullable FileIdentity identity;
+
     DiskFile(String name, FileChannel channel) {
         this(name, channel, IS_LINUX);
     }
@@ -44,6 +48,19 @@ final class DiskFile implements StoreFile {
      * @param isMappingForced whether a force of the channel covers what was stored through mappings
      */
     DiskFile(String name, FileChannel channel, boolean isMappingForced) {
+        this(name, channel, isMappingForced, null);
+    }
+
+    DiskFile(FileIdentity identity, FileChannel channel) {
+        this(String.valueOf(identity.path().getFileName()), channel, IS_LINUX, identity);
+    }
+
+    private DiskFile(
+            String name,
+            FileChannel channel,
+            boolean isMappingForced,
+            @Nullable FileIdentity identity) {
+        this.identity = identity;
         this.name = name;
         this.channel = channel;
         this.isMappingForced = isMappingForced;
@@ -52,6 +69,11 @@ final class DiskFile implements StoreFile {
     @Override
     public String name() {
         return name;
+    }
+
+    @Override
+    public boolean isCurrent() throws IOException {
+        return identity != null && identity.isCurrent(channel);
     }
 
     @Override

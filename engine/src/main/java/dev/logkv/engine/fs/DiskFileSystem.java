@@ -87,7 +87,7 @@ public final class DiskFileSystem implements FileSystem {
         if (isDirectory(path)) {
             Files.deleteIfExists(path.resolve(Directory.LOCK_FILE));
             Files.deleteIfExists(path.resolve(DirectoryLock.UNFINISHED));
-            Files.deleteIfExists(path.resolve(ReadersLock.NAME));
+            Files.deleteIfExists(path.resolve(RangeLocks.NAME));
             Files.delete(path);
         }
     }
@@ -136,9 +136,12 @@ public final class DiskFileSystem implements FileSystem {
         if (DirectoryLock.isHeld(Inode.ifLeadsTo(path))) {
             throw new IOException(path + " is the lock of a store that this process has open");
         }
-        return new DiskFile(
-                String.valueOf(path.getFileName()),
-                FileFailure.explained(path, () -> FileChannel.open(path, StandardOpenOption.READ)));
+        return FileFailure.explained(
+                path,
+                () ->
+                        new DiskFile(
+                                FileIdentity.of(path),
+                                FileChannel.open(path, StandardOpenOption.READ)));
     }
 
     /**

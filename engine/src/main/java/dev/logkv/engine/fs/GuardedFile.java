@@ -25,6 +25,11 @@ final class GuardedFile implements StoreFile {
     }
 
     @Override
+    public boolean isCurrent() throws IOException {
+        return file.isCurrent();
+    }
+
+    @Override
     public long size() throws IOException {
         return file.size();
     }

@@ -33,10 +33,15 @@ final class MemoryDirectory implements Directory {
 
         private final Set<MemoryDirectory> readers = new HashSet<>();
         private @Nullable MemoryDirectory locker;
+        private final LocalLocks locks = new LocalLocks();
         private int openers;
 
         /** Whether a file gets another content at this moment. */
         private boolean isExclusive;
+
+        synchronized boolean has(String name, MemoryFile.Content file) {
+            return files.get(name) == file;
+        }
 
         synchronized void checkEmpty(Path path) throws IOException {
             if (!files.isEmpty()) {
@@ -91,14 +96,14 @@ final class MemoryDirectory implements Directory {
                             DiskFileSystem.ownerOnly(unnamed, "rw-------"));
             var file = new MemoryFile.Content(new DiskFile(name, channel));
             content.files.put(name, file);
-            return new MemoryFile(name, file);
+            return new MemoryFile(content, name, file);
         }
     }
 
     @Override
     public StoreFile open(String name) throws IOException {
         synchronized (content) {
-            return new MemoryFile(name, find(name));
+            return new MemoryFile(content, name, find(name));
         }
     }
 
@@ -180,6 +185,18 @@ final class MemoryDirectory implements Directory {
                 throw new LogKVException.Locked(path, "by this process");
             }
             content.locker = this;
+        }
+    }
+
+    @Override
+    public @Nullable NamedLock tryLock(String name, NamedLock.Mode mode) {
+        return content.locks.tryLock(name, mode);
+    }
+
+    @Override
+    public boolean hasWriter() {
+        synchronized (content) {
+            return content.locker != null;
         }
     }
 

@@ -32,11 +32,13 @@ final class MemoryFile implements StoreFile {
         }
     }
 
+    private final MemoryDirectory.Content directory;
     private final String name;
     private final Content content;
     private volatile boolean closed;
 
-    MemoryFile(String name, Content content) {
+    MemoryFile(MemoryDirectory.Content directory, String name, Content content) {
+        this.directory = directory;
         this.name = name;
         this.content = content;
         content.hold();
@@ -52,6 +54,12 @@ final class MemoryFile implements StoreFile {
     @Override
     public String name() {
         return name;
+    }
+
+    @Override
+    public boolean isCurrent() throws IOException {
+        file();
+        return directory.has(name, content);
     }
 
     @Override

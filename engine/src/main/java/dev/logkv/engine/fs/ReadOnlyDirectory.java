@@ -101,6 +101,16 @@ class ReadOnlyDirectory implements Directory {
     }
 
     @Override
+    public @Nullable NamedLock tryLock(String name, NamedLock.Mode mode) throws IOException {
+        return directory.tryLock(name, mode);
+    }
+
+    @Override
+    public boolean hasWriter() throws IOException {
+        return directory.hasWriter();
+    }
+
+    @Override
     public void share() throws IOException {
         directory.share();
     }

@@ -32,6 +32,11 @@ final class ReadableFile implements StoreFile {
     }
 
     @Override
+    public boolean isCurrent() throws IOException {
+        return file.isCurrent();
+    }
+
+    @Override
     public long size() throws IOException {
         return file.size();
     }

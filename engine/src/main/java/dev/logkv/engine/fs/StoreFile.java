@@ -23,6 +23,12 @@ public interface StoreFile extends AutoCloseable {
     /** Name it was opened or created with. */
     String name();
 
+    /**
+     * Returns whether the name that this file was opened with still refers to it: false once the
+     * file or its directory was deleted, renamed or replaced. The file must be open.
+     */
+    boolean isCurrent() throws IOException;
+
     /** Returns the length in bytes. */
     long size() throws IOException;
 
