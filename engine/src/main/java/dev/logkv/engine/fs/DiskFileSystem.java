@@ -120,6 +120,17 @@ public final class DiskFileSystem implements FileSystem {
         return Files.isDirectory(path);
     }
 
+    @Override
+    public String host() {
+        return Holder.current(null).host();
+    }
+
+    @Override
+    public long directoryNumber(Path path) throws IOException {
+        Inode inode = Inode.ifLeadsTo(path);
+        return inode == null ? 0 : inode.number();
+    }
+
     /** Returns which process has a store open to write to it, in words, or null if none has. */
     public @Nullable String writerOf(Path store) throws IOException {
         return DirectoryLock.holderOf(store);

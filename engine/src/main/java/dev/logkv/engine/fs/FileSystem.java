@@ -57,4 +57,14 @@ public interface FileSystem {
 
     /** Returns whether there is a directory; creates nothing. */
     boolean isDirectory(Path path) throws IOException;
+
+    /** Returns the name of this machine; empty for a file system that is not on a disk. */
+    default String host() {
+        return "";
+    }
+
+    /** Returns the inode number of an existing directory, or 0 where there are none. */
+    default long directoryNumber(Path path) throws IOException {
+        return 0;
+    }
 }
