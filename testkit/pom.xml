@@ -91,6 +91,8 @@
                                 <logkv.lincheck.programs>100</logkv.lincheck.programs>
                                 <logkv.model.operations>16000000</logkv.model.operations>
                                 <logkv.transactions.count>1000000</logkv.transactions.count>
+                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
+                                <logkv.year.seeds>300</logkv.year.seeds>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

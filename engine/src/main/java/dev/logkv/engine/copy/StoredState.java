@@ -10,13 +10,16 @@ import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.LogFollower;
 import dev.logkv.engine.log.LogSink;
 import dev.logkv.engine.log.RecordScanner;
+import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.version.LiveManifest;
 import dev.logkv.engine.version.LogReach;
+import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.StoredManifest;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,8 +147,7 @@ public final class StoredState implements AutoCloseable {
         for (LogFollower.Part part : parts) {
             StoreFile file = add(SegmentFiles.name(part.header().number()));
             try {
-                file.force();
-                isForced &= file.forcesStores();
+                force(file, part.usedBytes());
             } catch (IOException e) {
                 refusal = e;
                 isForced = false;
@@ -152,6 +155,16 @@ public final class StoredState implements AutoCloseable {
         }
         forceNanos = System.nanoTime() - began;
         return isForced;
+    }
+
+    private static void force(StoreFile file, long bytes) throws IOException {
+        if (file.forcesStores()) {
+            file.force();
+            return;
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            file.force(file.map(Math.min(bytes, file.size()), false, arena));
+        }
     }
 
     /**
@@ -279,6 +292,22 @@ public final class StoredState implements AutoCloseable {
             throw new IllegalArgumentException(name + " is not part of this state");
         }
         return file;
+    }
+
+    /**
+     * Validates what was copied from the files so far. Call this before a copy is committed.
+     *
+     * @throws LogKVException.Io if the writer has recycled one, see {@link RecycleGuard}
+     */
+    public void checkNotRecycled() throws IOException {
+        for (LogPart part : Stream.concat(kept.stream(), log.stream()).toList()) {
+            if (part.usedBytes() > SegmentHeader.BYTES) {
+                RecycleGuard.check(part.file(), part.header().number());
+            }
+        }
+        for (SegmentMeta segment : version().segments()) {
+            RecycleGuard.check(file(SegmentFiles.name(segment.id())), segment.id());
+        }
     }
 
     private void closeFiles() throws IOException {

@@ -4,11 +4,13 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.entry.ValuePointer;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The open segments with values that the tables of a version point to. Immutable. */
 public final class ValueSegments {
@@ -21,7 +23,11 @@ public final class ValueSegments {
     /** In the same order. */
     private final ValueSegment[] segments;
 
-    private ValueSegments(ValueSegment[] segments) {
+    /** Null unless another store object writes the files. */
+    private final @Nullable RecycleGuard guard;
+
+    private ValueSegments(ValueSegment[] segments, @Nullable RecycleGuard guard) {
+        this.guard = guard;
         this.segments = segments;
         this.ids = Arrays.stream(segments).mapToLong(ValueSegment::id).toArray();
     }
@@ -30,7 +36,51 @@ public final class ValueSegments {
         return new ValueSegments(
                 segments.stream()
                         .sorted((a, b) -> Long.compare(a.id(), b.id()))
-                        .toArray(ValueSegment[]::new));
+                        .toArray(ValueSegment[]::new),
+                null);
+    }
+
+    /** Returns these segments for a read-only store, whose writer may recycle them and its log. */
+    public ValueSegments guardedWith(Segment[] log) {
+        return new ValueSegments(segments, new RecycleGuard(log));
+    }
+
+    /** Returns the guard of a read-only store's log; null for a writable store. */
+    public @Nullable RecycleGuard guard() {
+        return guard;
+    }
+
+    /** Validates what was read from the log, see {@link RecycleGuard#check()}. */
+    public void checkNotRecycled() {
+        if (guard != null) {
+            guard.check();
+        }
+    }
+
+    /** Also validates what was read from the {@link #value} of an operation. */
+    public void checkNotRecycled(Operation operation) {
+        if (guard != null) {
+            guard.check();
+            if (operation.isSeparated()) {
+                checkNotRecycled(of(operation));
+            }
+        }
+    }
+
+    private void checkNotRecycled(ValueSegment segment) {
+        if (guard != null && SegmentId.isOfLog(segment.id())) {
+            RecycleGuard.check(segment.bytes(), segment.id());
+        }
+    }
+
+    /** Returns why a read failed: a recycled log makes reads fail in arbitrary ways. */
+    public Throwable causeOf(Throwable failure) {
+        try {
+            checkNotRecycled();
+            return failure;
+        } catch (RuntimeException | InternalError cause) {
+            return cause;
+        }
     }
 
     /**
@@ -59,8 +109,14 @@ public final class ValueSegments {
     public MemorySegment value(Operation operation, boolean alone) {
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
-            return MappedReads.touched(
-                    segment.bytes(), segment.offsetOf(operation, alone), operation.valueBytes());
+            try {
+                return MappedReads.touched(
+                        segment.bytes(),
+                        segment.offsetOf(operation, alone),
+                        operation.valueBytes());
+            } finally {
+                checkNotRecycled(segment);
+            }
         }
         return MappedReads.touched(
                 operation.bytes(), operation.valueOffset(), operation.valueBytes());
@@ -70,8 +126,14 @@ public final class ValueSegments {
     public byte[] copyOfValue(Operation operation, boolean alone) {
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
-            return Bytes.copy(
-                    segment.bytes(), segment.offsetOf(operation, alone), operation.valueBytes());
+            try {
+                return Bytes.copy(
+                        segment.bytes(),
+                        segment.offsetOf(operation, alone),
+                        operation.valueBytes());
+            } finally {
+                checkNotRecycled(segment);
+            }
         }
         return Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
     }
