@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SourcePathsTest {
 
-    private static final int PUT_MAX = 13;
+    private static final int PUT_MAX = 14;
     private static final int GET_MAX = 23;
 
     /** So many puts and gets come first, because the store measures the first 64 of a thread. */

@@ -2,11 +2,15 @@ package dev.logkv.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A program that calls without end, as a cycle in its data can have it do, and goes on after it.
@@ -37,6 +41,47 @@ class StoreStackTest {
         }
         try (LogKV db = LogKV.open(temp)) {
             check(db);
+        }
+    }
+
+    /** Retrying one frame higher each time moves the overflow through every call of the write. */
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "batch", "synced", "flush"})
+    void write_overflowsAtEveryDepthWhileAnotherThreadWrites_releasesTheLock(String kind)
+            throws Exception {
+        try (quiet;
+                LogKV db = LogKV.open(temp)) {
+            Runnable write =
+                    switch (kind) {
+                        case "put" -> () -> db.put(key(1), key(acknowledged));
+                        case "batch" -> () -> db.write(b -> b.put(db, key(1), key(acknowledged)));
+                        case "synced" -> () -> db.put(key(1), key(acknowledged), Durability.SYNC);
+                        default ->
+                                () -> {
+                                    db.put(key(1), key(acknowledged));
+                                    db.flush();
+                                };
+                    };
+            write.run(); // a class whose initializer overflows is unusable for good
+            for (acknowledged = 1; acknowledged <= 3; acknowledged++) {
+                FutureTask<?> deep = new FutureTask<>(() -> runAtEndOfStack(write), null);
+                new Thread(null, deep, "deep", STACK_BYTES).start();
+                do {
+                    db.put(key(0), key(0), Durability.SYNC);
+                } while (!deep.isDone());
+                deep.get();
+                assertThat(db.get(key(1))).isEqualTo(key(acknowledged));
+            }
+            assertThat(db.stats().readOnlyReason()).isEmpty();
+        }
+    }
+
+    @SuppressWarnings("InfiniteRecursion") // ends with the stack
+    private static void runAtEndOfStack(Runnable action) {
+        try {
+            runAtEndOfStack(action);
+        } catch (StackOverflowError e) {
+            action.run();
         }
     }
 

@@ -44,10 +44,10 @@ import dev.logkv.engine.write.Reclaimer;
 import dev.logkv.engine.write.SegmentSupply;
 import dev.logkv.engine.write.SpaceWait;
 import dev.logkv.engine.write.Throttle;
+import dev.logkv.engine.write.WriteLock;
 import dev.logkv.engine.write.WritePath;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Puts the parts of an open store together, in the order in which they need each other, and starts
@@ -183,7 +183,7 @@ final class StoreAssembly {
                         valueSettings.separatedFrom(),
                         toRebuild);
         Precedence precedence = new Precedence(scheduler, measures);
-        ReentrantLock writeLock = new ReentrantLock();
+        WriteLock writeLock = new WriteLock();
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveSegment active =
                 new ActiveSegment(

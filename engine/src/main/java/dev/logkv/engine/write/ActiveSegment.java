@@ -15,7 +15,6 @@ import dev.logkv.engine.task.Task;
 import dev.logkv.engine.write.SegmentSupply.Purpose;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * What writers write to: the active segment with its memtable, and how both are sealed and replaced
@@ -40,7 +39,7 @@ public final class ActiveSegment {
     /** So often a writer looks after his segment, in bytes. */
     private static final long LOOK_BYTES = 16 << 10;
 
-    private final ReentrantLock lock;
+    private final WriteLock lock;
     private final Log log;
     private final Appender appender;
     private final ReadState state;
@@ -99,7 +98,7 @@ public final class ActiveSegment {
      * @param ahead has {@link PagesAhead} run
      */
     public ActiveSegment(
-            ReentrantLock lock,
+            WriteLock lock,
             Log log,
             Appender appender,
             ReadState state,
@@ -155,12 +154,15 @@ public final class ActiveSegment {
      *     those who prepare, flush and merge; else 0
      */
     double look(long syncedWrites) {
+        Segment active = log.active();
+        long used = active.usedBytes();
+        if (isResting || used >= Math.min(prepareAt, Math.min(paceAt, aheadAt))) {
+            StackHeadroom.check(); // a task that is only half woken would never run
+        }
         if (isResting) {
             sync.send();
             isResting = false;
         }
-        Segment active = log.active();
-        long used = active.usedBytes();
         if (used >= prepareAt) {
             prepareAt = Long.MAX_VALUE;
             supply.expectEntries(memtable.entries(), used);

@@ -7,7 +7,6 @@ import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadState;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Writes that are on the device when they are acknowledged, and that nobody sees before.
@@ -25,7 +24,7 @@ final class DurableWrites {
     static final long NOT_POSSIBLE = -2;
 
     private final WritePath path;
-    private final ReentrantLock lock;
+    private final WriteLock lock;
     private final Log log;
     private final Appender appender;
     private final ActiveSegment active;
@@ -54,7 +53,6 @@ final class DurableWrites {
      *     #NOT_POSSIBLE}
      */
     long writeAlone(Mutation mutation) {
-        WritePath.checkStackForWrite();
         // Who waits for the lock already needs longer to get it than this thread to take it again.
         if (throttle.stopped != null || lock.hasQueuedThreads() || !lock.tryLock()) {
             return NOT_ALONE;

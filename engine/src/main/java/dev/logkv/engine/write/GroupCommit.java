@@ -116,6 +116,7 @@ public final class GroupCommit implements Task {
 
     /** Commits a mutation durably, see {@link #write}. */
     public long commit(Mutation mutation) {
+        StackHeadroom.check();
         long began = System.nanoTime();
         precedence.giveWay(mutation);
         Precedence.Turn own = precedence.own();
@@ -197,6 +198,7 @@ public final class GroupCommit implements Task {
 
     /** Returns when everything that was appended before is durable. */
     public void sync() {
+        StackHeadroom.check();
         CompletableFuture<@Nullable Void> barrier = new CompletableFuture<>();
         synchronized (this) {
             health.checkWritable();

@@ -17,7 +17,6 @@ import dev.logkv.engine.write.SegmentSupply.Purpose;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The one way into the log. Under one lock: sequence numbers, copy into the segment, checksum,
@@ -44,13 +43,7 @@ public final class WritePath {
      */
     private static final int LOCK_LOOKS = Runtime.getRuntime().availableProcessors() > 1 ? 100 : 0;
 
-    /** So many calls of {@link #calls} take more of the stack than any write does. */
-    private static final int CALLS_FOR_WRITE = 1_000;
-
-    /** So many calls of {@link #wideCalls} take about 1 KiB. */
-    private static final int CALLS_FOR_LOCK = 8;
-
-    final ReentrantLock lock;
+    final WriteLock lock;
     final Log log;
     final Appender appender;
     final ActiveSegment active;
@@ -71,7 +64,7 @@ public final class WritePath {
      * @param lock the write lock
      */
     public WritePath(
-            ReentrantLock lock,
+            WriteLock lock,
             Log log,
             Appender appender,
             ActiveSegment active,
@@ -130,15 +123,22 @@ public final class WritePath {
             precedence.giveWay(kind, bucket, key);
         }
         double filled;
-        checkStackForLock();
-        takeTurn();
+        Thread writer = Thread.currentThread();
         try {
-            checkWritable();
-            log.startOperation(kind, bucket, key, value, expiryMillis);
-            appendStarted(1, kind);
-            filled = look();
-        } finally {
-            lock.unlock();
+            takeTurn();
+            try {
+                checkWritable();
+                log.startOperation(kind, bucket, key, value, expiryMillis);
+                appendStarted(1, kind);
+                filled = look();
+            } finally {
+                lock.unlock();
+            }
+        } catch (VirtualMachineError e) {
+            if (lock.owner == writer) {
+                lock.owner = null; // without a call, which could overflow the stack again
+            }
+            throw e;
         }
         pace(filled);
     }
@@ -173,50 +173,29 @@ public final class WritePath {
         precedence.giveWay(mutation);
         double filled;
         long last;
-        checkStackForLock();
-        takeTurn();
+        Thread writer = Thread.currentThread();
         try {
-            checkWritable();
-            mutation.check();
-            if (mutation.operations() > 0) {
-                mutation.start(log);
-                appendStarted(mutation.operations(), mutation.spaceKind());
+            takeTurn();
+            try {
+                checkWritable();
+                mutation.check();
+                if (mutation.operations() > 0) {
+                    mutation.start(log);
+                    appendStarted(mutation.operations(), mutation.spaceKind());
+                }
+                last = log.nextSequence() - 1;
+                filled = look();
+            } finally {
+                lock.unlock();
             }
-            last = log.nextSequence() - 1;
-            filled = look();
-        } finally {
-            lock.unlock();
+        } catch (VirtualMachineError e) {
+            if (lock.owner == writer) {
+                lock.owner = null; // without a call, which could overflow the stack again
+            }
+            throw e;
         }
         pace(filled);
         return last;
-    }
-
-    /**
-     * Throws a {@link StackOverflowError} if the calling thread has not enough of its stack left
-     * for a write. A recursion without end comes to its end where the calls are deepest: in the
-     * middle of one, where it would do harm. Takes a microsecond.
-     */
-    static void checkStackForWrite() {
-        calls(CALLS_FOR_WRITE);
-    }
-
-    /**
-     * As above, for what it takes to let go of the lock: else nobody would ever have it again. Most
-     * buffered writes take no more either. Takes 10 ns.
-     */
-    private static void checkStackForLock() {
-        if (wideCalls(CALLS_FOR_LOCK, 1, 2, 3, 4) == 0) {
-            throw new AssertionError("the sum of some positive numbers");
-        }
-    }
-
-    private static int calls(int count) {
-        return count == 0 ? 0 : calls(count - 1) + 1;
-    }
-
-    /** Has to keep its arguments on the stack until the next call returns. */
-    private static long wideCalls(int count, long a, long b, long c, long d) {
-        return count == 0 ? a : wideCalls(count - 1, b, c, d, a) + (a | b | c | d);
     }
 
     /**
@@ -225,12 +204,13 @@ public final class WritePath {
      */
     private void takeTurn() {
         for (int i = 0; i < LOCK_LOOKS; i++) {
-            if (!lock.isLocked() && lock.tryLock()) {
+            if (lock.tryLock()) {
                 return;
             }
             Thread.onSpinWait();
         }
         if (!lock.tryLock()) {
+            StackHeadroom.check(); // the first stall initializes classes
             try (Stall _ = measures.stall(Cause.LOCK)) {
                 lock.lock();
             }
@@ -269,7 +249,7 @@ public final class WritePath {
     private void appendStarted(int operations, byte spaceKind) {
         long now = clock.millis();
         if (!log.hasRoom(now) || active.isIndexFull) {
-            checkStackForWrite();
+            StackHeadroom.check();
             active.roll(purposeOf(spaceKind), now);
         }
         active.inDoubt = true;
@@ -300,7 +280,7 @@ public final class WritePath {
      * has all of it; the index may have a part. Under the lock, on any thread.
      */
     private void mend() {
-        checkStackForWrite(); // or the next one does it
+        StackHeadroom.check(); // or the next one does it
         if (active.isBrokenOff) {
             active.isBrokenOff = false;
             try {

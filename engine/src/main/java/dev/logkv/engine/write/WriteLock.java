@@ -1,0 +1,93 @@
+package dev.logkv.engine.write;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write lock: reentrant, unfair, and releasable by a thread that has run out of stack.
+ *
+ * <p>Application threads take this lock, and any call they make can throw {@link
+ * StackOverflowError}. A {@code ReentrantLock} would stay locked forever: it can throw the error
+ * after acquiring (JEP 270), and {@code unlock} is itself a call. So a caller either checks its
+ * {@link StackHeadroom} first, as {@link #lock} does, or catches the error and clears {@link
+ * #owner}, which needs no stack. That wakes no waiter, so waiters also poll.
+ */
+public final class WriteLock {
+
+    /** The longest that waiters take to notice a release that did not wake them. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final AtomicReferenceFieldUpdater<WriteLock, @Nullable Thread> OWNER =
+            AtomicReferenceFieldUpdater.newUpdater(WriteLock.class, Thread.class, "owner");
+
+    /** Null while the lock is free. The owner may clear it to give up all its holds. */
+    volatile @Nullable Thread owner;
+
+    /** Accessed only by the owner. */
+    private int holds;
+
+    private final Waiters waiters = new Waiters();
+
+    /** Takes the lock, uninterruptibly. If the stack is nearly full, throws without taking it. */
+    void lock() {
+        StackHeadroom.check();
+        boolean interrupted = false;
+        boolean locked = tryLock();
+        while (!locked) {
+            try {
+                locked = waiters.tryAcquireNanos(1, POLL_NANOS);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    boolean tryLock() {
+        Thread current = Thread.currentThread();
+        Thread holder = owner;
+        if (holder == null && OWNER.compareAndSet(this, null, current)) {
+            holds = 1;
+            return true;
+        }
+        if (holder == current) {
+            holds++;
+            return true;
+        }
+        return false;
+    }
+
+    void unlock() {
+        assert isHeldByCurrentThread();
+        if (--holds == 0) {
+            waiters.release(1);
+        }
+    }
+
+    boolean isHeldByCurrentThread() {
+        return owner == Thread.currentThread();
+    }
+
+    boolean hasQueuedThreads() {
+        return waiters.hasQueuedThreads();
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private final class Waiters extends AbstractQueuedSynchronizer {
+
+        @Override
+        protected boolean tryAcquire(int unused) {
+            return tryLock();
+        }
+
+        @Override
+        protected boolean tryRelease(int unused) {
+            owner = null;
+            return true;
+        }
+    }
+}
