@@ -94,6 +94,8 @@
         <locales.skip>true</locales.skip>
         <!-- A module may add to it: <test.jvm.args>... -->
         <test.jvm.args/>
+        <!-- Compiled with the tests of every module: the engine cannot depend on the test kit. -->
+        <test.shared>${maven.multiModuleProjectDirectory}/testkit/src/shared</test.shared>
     </properties>
 
     <dependencyManagement>
@@ -211,6 +213,11 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>
@@ -233,6 +240,14 @@
                 </includes>
             </resource>
         </resources>
+        <testResources>
+            <testResource>
+                <directory>src/test/resources</directory>
+            </testResource>
+            <testResource>
+                <directory>${test.shared}/resources</directory>
+            </testResource>
+        </testResources>
 
         <pluginManagement>
             <plugins>
@@ -387,6 +402,10 @@
                             <!-- Tests sit in the packages they test, on the class path. -->
                             <useModulePath>false</useModulePath>
                             <skip>${skipTests}</skip>
+                            <compileSourceRoots>
+                                <root>${project.build.testSourceDirectory}</root>
+                                <root>${test.shared}/java</root>
+                            </compileSourceRoots>
                         </configuration>
                     </execution>
                 </executions>
@@ -639,6 +658,7 @@
                         <configuration>
                             <systemPropertyVariables>
                                 <logkv.fuzz.jazzer>true</logkv.fuzz.jazzer>
+                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

@@ -1,0 +1,87 @@
+package dev.logkv.build;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.HotSpotDiagnosticMXBean.ThreadDumpFormat;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+
+/**
+ * The timeout of every test in every module. When no test has started or finished for too long, it
+ * prints a thread dump and halts the JVM and its child processes, which fails the build.
+ *
+ * <p>JUnit's own timeouts cover neither dynamic tests nor JUnit 4 tests, and they work by
+ * interrupts, which the engine ignores by design.
+ */
+public final class Watchdog implements TestExecutionListener {
+
+    private static final String PROPERTY = "logkv.test.timeoutSeconds";
+    private static final long TIMEOUT_SECONDS = Long.getLong(PROPERTY, 600);
+
+    private record Activity(String description, long sinceNanos) {
+
+        long nanosLeft() {
+            return TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS) - (System.nanoTime() - sinceNanos);
+        }
+    }
+
+    /** Static, because one JVM may create a launcher, and so a listener, for each test class. */
+    private static volatile Activity current = new Activity("before any test", System.nanoTime());
+
+    static {
+        Thread.ofPlatform().name("test-watchdog").daemon().start(Watchdog::watch);
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        current = new Activity("in " + test.getUniqueId(), System.nanoTime());
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        current = new Activity("after " + test.getUniqueId(), System.nanoTime());
+    }
+
+    private static void watch() {
+        Activity seen;
+        while ((seen = current).nanosLeft() > 0) {
+            LockSupport.parkNanos(seen.nanosLeft());
+        }
+        // Not System.err, which may be redirected, or locked by the thread that hangs.
+        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
+        try {
+            out.println("Test timeout " + seen.description());
+            out.println("The limit is -D" + PROPERTY + "=" + TIMEOUT_SECONDS);
+            out.println(threadDump());
+        } catch (IOException e) {
+            out.println("No thread dump: " + e);
+        } finally {
+            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** Goes through a file, since only that kind of dump includes virtual threads. */
+    private static String threadDump() throws IOException {
+        Path file = Files.createTempDirectory("thread-dump").resolve("threads.txt");
+        try {
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                    .dumpThreads(file.toAbsolutePath().toString(), ThreadDumpFormat.TEXT_PLAIN);
+            return Files.readString(file);
+        } finally {
+            Files.deleteIfExists(file);
+            Files.delete(file.getParent());
+        }
+    }
+}
