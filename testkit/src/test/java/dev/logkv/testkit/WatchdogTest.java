@@ -1,0 +1,34 @@
+package dev.logkv.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.build.Watchdog;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+
+/** A test that hangs ends the build and says where it hung. */
+class WatchdogTest {
+
+    @Test
+    void timeout_threadIgnoresInterrupts_dumpsThreadsAndHalts() throws IOException {
+        try (ChildJvm child =
+                ChildJvm.start(
+                        List.of("sh", "-c", "exec \"$@\" 2>&1", "sh"),
+                        System.getProperty("java.class.path"),
+                        Hanging.class,
+                        List.of("-Dlogkv.test.timeoutSeconds=0"))) {
+            assertThat(String.join("\n", child.limited(child::lines)))
+                    .contains("Test timeout", "WatchdogTest$Hanging.main");
+            assertThat(child.exitCode()).isEqualTo(1);
+        }
+    }
+
+    static final class Hanging {
+        public static void main(String[] args) {
+            new Watchdog();
+            new Semaphore(0).acquireUninterruptibly();
+        }
+    }
+}
