@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param sequence sequence number of its last operation, greater than that of every batch before;
  *     or that of the batch before, if this one is continued, so that whoever goes on after it
- *     begins the load again
+ *     begins the load again. To resume or to detect repeats, use {@link ChangeFeed#position}, which
+ *     differs for every batch
  * @param time when it was written
  * @param changes in the order in which they were made; of two on one key the later one counts
  * @param isContinued whether the next batch has more of the same. Only {@linkplain Bucket#load bulk

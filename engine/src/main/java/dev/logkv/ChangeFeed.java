@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,14 +29,18 @@ import org.jspecify.annotations.Nullable;
  * never wait for a feed.
  *
  * <p>Only a {@linkplain Bucket#load bulk load} comes in several batches. A feed that goes on in the
- * middle of one begins it again.
+ * middle of one begins it again, unless it resumes from a {@link #position}.
  *
  * <p>A feed with a name goes on where it was acknowledged last, also after a crash; what came after
  * that comes again. The store keeps its log for it, up to 1 GiB and for seven days. When more than
  * that is missed, or the device is nearly full, {@link #next} throws {@link FeedLost}: changes are
  * never left out silently.
  *
- * <p>For one thread. Must be closed.
+ * <p>A checkpoint, a restored store and a repaired store do not continue the original's feeds: see
+ * {@link LogKV#changes(String, FeedStart)}.
+ *
+ * <p>Thread-safe, but {@link #position} and {@link #acknowledge()} cover the batches returned to
+ * all threads. Must be closed.
  */
 public interface ChangeFeed extends AutoCloseable {
 
@@ -49,7 +54,8 @@ public interface ChangeFeed extends AutoCloseable {
     /**
      * Returns the next batch, or null if none is there by now.
      *
-     * @throws FeedLost if the next one is gone
+     * @throws FeedLost if the next one is gone, or the store's files were replaced by another
+     *     history
      * @throws LogKVException if the log cannot be read, or is damaged there
      */
     @Nullable ChangeBatch next();
@@ -70,10 +76,27 @@ public interface ChangeFeed extends AutoCloseable {
     long sequence();
 
     /**
+     * Returns the position after everything that was returned, including the snapshot. {@link
+     * LogKV#changesAfter(String, FeedPosition)} resumes exactly there, also inside a bulk load.
+     */
+    default FeedPosition position() {
+        throw new UnsupportedOperationException("position");
+    }
+
+    /**
+     * Returns the names of the buckets whose creation the last call of {@link #next} passed, before
+     * the batch or the null that it returned. A consumer needs them only to mirror empty buckets.
+     */
+    default List<String> createdBuckets() {
+        throw new UnsupportedOperationException("createdBuckets");
+    }
+
+    /**
      * Says that everything that was returned is done with, the snapshot too. The next feed of this
      * name goes on after it. Takes a sync of a small file, so call it for many batches at a time.
      *
      * @throws IllegalStateException if this feed has no name
+     * @throws FeedLost if the store was replaced, or another consumer has moved this feed
      */
     void acknowledge();
 
@@ -86,6 +109,15 @@ public interface ChangeFeed extends AutoCloseable {
      * @throws IllegalStateException if this feed has no name
      */
     void acknowledge(long sequence);
+
+    /**
+     * Like {@link #acknowledge(long)}, for a {@link #position} of this feed.
+     *
+     * @throws IllegalArgumentException if it belongs to another store, or was not reached yet
+     */
+    default void acknowledge(FeedPosition position) {
+        throw new UnsupportedOperationException("acknowledge");
+    }
 
     /**
      * Says how much of its log the store keeps for this feed, and for how long. Unless told, that

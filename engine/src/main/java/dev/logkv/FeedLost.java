@@ -2,8 +2,9 @@ package dev.logkv;
 
 /**
  * Changes are gone that a {@link ChangeFeed} has not returned yet: the store kept its log for as
- * long as it may, or never held it for this feed. Whoever follows the store has to begin again,
- * with {@link FeedStart#snapshot}.
+ * long as it may, or never held it for this feed. Or the store is not the one that the consumer
+ * followed, as after a restore. Whoever follows the store has to begin again, with {@link
+ * FeedStart#snapshot}.
  */
 public final class FeedLost extends RuntimeException {
 
@@ -22,7 +23,7 @@ public final class FeedLost extends RuntimeException {
         this.firstSequence = firstSequence;
     }
 
-    /** Returns the sequence number of the first operation that is gone. */
+    /** Returns the sequence number of the first operation that is gone; 1 if not known. */
     public long lostSequence() {
         return lostSequence;
     }

@@ -24,7 +24,8 @@ public sealed interface FeedStart {
     /**
      * Returns the place after a sequence number: that of a {@link ChangeBatch}, of a {@link
      * Snapshot} or of a {@link Checkpoint}. The number is of this store alone: one that was
-     * restored or repaired may have given it to something else.
+     * restored or repaired may have given it to something else. A {@link FeedPosition} detects
+     * that.
      */
     static FeedStart after(long sequence) {
         return new After(sequence);

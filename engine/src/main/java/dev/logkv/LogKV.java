@@ -340,15 +340,42 @@ public interface LogKV extends Bucket, AutoCloseable {
      * <p>From a store that was {@linkplain #openReadOnly opened to be read only}, this takes the
      * right to write to its directory.
      *
-     * @param name up to 59 bytes of UTF-8. Have only one open at a time: one would acknowledge for
-     *     the other
+     * <p>In a checkpoint, a restored store or a repaired store, the original's feeds are lost,
+     * since their consumers may be behind or ahead of it. With {@link FeedStart#snapshot} such a
+     * feed begins again; other starts throw {@link FeedLost}. A name that the original first used
+     * after the checkpoint, or after its newest backup, counts as new, and a warning is logged.
+     *
+     * @param name up to 59 bytes of UTF-8
      * @param start where the feed begins if there is none of this name yet. A feed that began with
      *     {@link FeedStart#snapshot} and was never acknowledged begins again
      * @throws FeedLost if the store has not kept what comes next. {@link #dropFeed} lets it begin
      *     again
+     * @throws LogKVException.Locked if a feed of this name is open, in any process
      */
     default ChangeFeed changes(String name, FeedStart start) {
         throw new UnsupportedOperationException("changes");
+    }
+
+    /**
+     * Like {@link #changes(FeedStart)}, starting exactly after a position.
+     *
+     * @throws FeedLost if the next change is gone, or the position belongs to another store or
+     *     timeline
+     */
+    default ChangeFeed changesAfter(FeedPosition position) {
+        throw new UnsupportedOperationException("changesAfter");
+    }
+
+    /**
+     * Like {@link #changes(String, FeedStart)}, starting exactly after a position. That becomes the
+     * acknowledged position of the name, whatever was acknowledged before.
+     *
+     * @throws FeedLost if the next change is gone, or the position belongs to another store or
+     *     timeline
+     * @throws LogKVException.Locked if a feed of this name is open, in any process
+     */
+    default ChangeFeed changesAfter(String name, FeedPosition position) {
+        throw new UnsupportedOperationException("changesAfter");
     }
 
     /** Returns the feeds with a name, in the order of their names. */
@@ -358,6 +385,9 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Forgets a feed, so that the store does not keep its log for it any more.
+     *
+     * <p>After the restore of a backup that records no feeds, every name counts as lost until it is
+     * dropped. Dropping the empty name ends that for all names.
      *
      * @return whether there was one
      */

@@ -19,6 +19,7 @@ final class Changes {
 
     private final BucketNames names;
     private final Operation operation = new Operation();
+    private final List<String> created = new ArrayList<>();
 
     Changes(BucketNames names) {
         this.names = names;
@@ -27,6 +28,7 @@ final class Changes {
     /** Returns the batch that a reader is at, or null if nothing in it concerns users. */
     @Nullable ChangeBatch of(BatchReader batch) {
         List<Change> changes = new ArrayList<>();
+        created.clear();
         String dropping = null;
         for (long at = batch.operationsFrom(); at < batch.operationsTo(); at = operation.end()) {
             operation.at(batch.bytes(), at);
@@ -53,6 +55,11 @@ final class Changes {
                         false);
     }
 
+    /** Returns the names of the buckets that the last batch created. */
+    List<String> created() {
+        return created.isEmpty() ? List.of() : List.copyOf(created);
+    }
+
     /** Takes note of a new bucket, or returns the name of one that is dropped. */
     private @Nullable String inCatalog() {
         String name = BucketNames.nameIn(operation);
@@ -61,7 +68,11 @@ final class Changes {
         }
         CatalogLayout.decode(key(operation), value(operation))
                 .filter(entry -> !entry.isNextId())
-                .ifPresent(entry -> names.created(entry.id(), entry.name()));
+                .ifPresent(
+                        entry -> {
+                            names.created(entry.id(), entry.name());
+                            created.add(entry.name());
+                        });
         return null;
     }
 

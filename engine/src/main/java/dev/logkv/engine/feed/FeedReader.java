@@ -4,11 +4,13 @@ import dev.logkv.ChangeBatch;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.log.BatchReader;
 import dev.logkv.engine.log.LoadedFiles;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogGap;
-import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.version.LiveManifest;
+import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,8 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeedReader implements AutoCloseable {
 
-    /** A batch, and where the log goes on after it. */
-    public record Found(ChangeBatch batch, LogPosition end) {}
+    /**
+     * One step of a feed.
+     *
+     * @param batch null if only buckets were created
+     * @param created names of new buckets
+     * @param end where the feed continues
+     */
+    public record Found(@Nullable ChangeBatch batch, List<String> created, FeedPoint end) {}
 
     /** What the process knows that writes to the store, if that is this one. */
     public interface Writer {
@@ -46,6 +54,11 @@ public final class FeedReader implements AutoCloseable {
                 public long visibleSequence() {
                     return Long.MAX_VALUE;
                 }
+
+                @Override
+                public boolean isElsewhere() {
+                    return true;
+                }
             };
         }
 
@@ -54,6 +67,11 @@ public final class FeedReader implements AutoCloseable {
 
         /** Returns the sequence number of the newest operation that reads can see. */
         long visibleSequence();
+
+        /** Returns whether the writer can die while the feed continues. */
+        default boolean isElsewhere() {
+            return false;
+        }
     }
 
     /**
@@ -71,6 +89,7 @@ public final class FeedReader implements AutoCloseable {
     private final Changes changes;
     private final LoadedFiles loads;
     private final UUID storeId;
+    private final UUID branch;
 
     /** The bulk load that is being read, or null. */
     private @Nullable LoadReader load;
@@ -81,7 +100,10 @@ public final class FeedReader implements AutoCloseable {
     /** Whether the batch that the reader is at was not read yet. */
     private boolean isWaiting;
 
-    private LogPosition position;
+    /** Whether files have changed since the manifest was last found to be this store's. */
+    private boolean isInDoubt;
+
+    private FeedPoint point;
 
     private FeedReader(
             Directory directory,
@@ -89,41 +111,44 @@ public final class FeedReader implements AutoCloseable {
             BatchReader batches,
             BucketNames names,
             LoadedFiles loads,
-            UUID storeId,
-            long afterSequence) {
+            StoredManifest store,
+            long afterSequence)
+            throws IOException {
         this.directory = directory;
         this.writer = writer;
         this.batches = batches;
         this.names = names;
         this.changes = new Changes(names);
         this.loads = loads;
-        this.storeId = storeId;
+        this.storeId = store.storeId();
+        this.branch = store.version().branch();
         this.afterSequence = afterSequence;
-        this.position = batches.position();
+        this.point = here();
     }
 
     /**
      * Begins to read.
      *
-     * @param directory opened for reading, and shared; closed with this, also if this throws
+     * @param directory opened for reading, and shared; closed with this
      * @param loads in that directory
      * @param from lies before or at the first batch of the feed
      * @param afterSequence of the last operation before the feed
      * @param buckets as they are at that place, or later
-     * @throws LogGap if that part of the log is gone
+     * @throws LogGap if that part of the log is gone, or does not match the point's stamp
      */
     public static FeedReader open(
             Directory directory,
             LoadedFiles loads,
-            UUID storeId,
-            LogPosition from,
+            StoredManifest store,
+            FeedPoint from,
             long afterSequence,
             Buckets buckets,
             Writer writer)
             throws IOException {
+        UUID storeId = store.storeId();
+        LogFiles files = LogFiles.of(directory);
+        BatchReader batches = BatchReader.open(files, storeId, from.log());
         try {
-            LogFiles files = LogFiles.of(directory);
-            BatchReader batches = BatchReader.open(files, storeId, from);
             BucketNames names =
                     new BucketNames(
                             buckets.names(),
@@ -131,12 +156,16 @@ public final class FeedReader implements AutoCloseable {
                             afterSequence,
                             place -> {
                                 BatchReader ahead = BatchReader.open(files, storeId, place);
-                                ahead.durableTo(writer.durablePosition());
+                                ahead.durableTo(batches.durablePosition());
                                 return ahead;
                             });
-            return new FeedReader(directory, writer, batches, names, loads, storeId, afterSequence);
+            FeedReader reader =
+                    new FeedReader(directory, writer, batches, names, loads, store, afterSequence);
+            reader.skip();
+            reader.resume(from);
+            return reader;
         } catch (Throwable failure) {
-            Cleanup.after(failure, directory::close);
+            Cleanup.after(failure, batches::close);
             throw failure;
         }
     }
@@ -144,9 +173,25 @@ public final class FeedReader implements AutoCloseable {
     /** Passes over what belongs to the time before the feed, as far as it is durable. */
     public void skip() throws IOException {
         batches.durableTo(writer.durablePosition());
-        while (position.nextSequence() <= afterSequence && (advance() || passOldLoad())) {
+        while (point.sequence() < afterSequence
+                && (advance() ? lastSequence() <= afterSequence : passOldLoad())) {
             isWaiting = false;
-            position = batches.position();
+            point = here();
+        }
+    }
+
+    /** Checks that the store has the history that a point was taken from. */
+    private void resume(FeedPoint from) throws IOException {
+        if (from.loadedEntries() > 0) {
+            if (batches.next() || !batches.isBeforeLoad()) {
+                throw LogGap.ofReplaced(from.log());
+            }
+            point = from;
+            load = openLoad();
+        } else if (from.stamp() != BatchReader.NO_STAMP
+                && from.log().equals(point.log())
+                && from.stamp() != point.stamp()) {
+            throw LogGap.ofReplaced(from.log());
         }
     }
 
@@ -154,13 +199,50 @@ public final class FeedReader implements AutoCloseable {
      * Reads what is there by now.
      *
      * @param bytesMax ends with the batch that brings the operations to so many bytes
-     * @throws LogGap if the next batch is gone
+     * @param nowMillis of a monotonic clock
+     * @throws LogGap if the next batch is gone, or the store was replaced
      */
-    public List<Found> read(long bytesMax) throws IOException {
-        if (load != null) {
-            return List.of(readLoad(load));
+    public List<Found> read(long bytesMax, long nowMillis) throws IOException {
+        if (isWaiting) {
+            batches.unread();
+            isWaiting = false;
         }
+        if (load == null) {
+            isInDoubt |= batches.refresh();
+            checkSameStore();
+        }
+        List<Found> found = readDurable(bytesMax);
+        return found.isEmpty()
+                        && writer.isElsewhere()
+                        && batches.syncAbandonedTail(directory, nowMillis)
+                ? readDurable(bytesMax)
+                : found;
+    }
+
+    private void checkSameStore() throws IOException {
+        if (!isInDoubt || !writer.isElsewhere()) {
+            return;
+        }
+        StoredManifest present;
+        try {
+            present = LiveManifest.read(directory, found -> found);
+        } catch (IOException e) {
+            if (point.sequence() == 0 && FileFailure.isMissing(e)) {
+                return; // an empty store looks like none while recovery renames its segment
+            }
+            throw FileFailure.isMissing(e) ? LogGap.ofReplaced(point.log()) : e;
+        }
+        if (!present.storeId().equals(storeId) || !present.version().branch().equals(branch)) {
+            throw LogGap.ofReplaced(point.log());
+        }
+        isInDoubt = false;
+    }
+
+    private List<Found> readDurable(long bytesMax) throws IOException {
         batches.durableTo(writer.durablePosition());
+        if (load != null) {
+            return readLoad();
+        }
         List<Found> found = new ArrayList<>();
         try {
             readBatches(bytesMax, found);
@@ -170,26 +252,29 @@ public final class FeedReader implements AutoCloseable {
             }
             // What was read comes first. If the next batch still fails then, that is told.
         }
-        return found.isEmpty() && beginLoad() ? read(bytesMax) : found;
+        return found.isEmpty() && batches.isBeforeLoad() && !isWaiting ? readLoad() : found;
     }
 
     private void readBatches(long bytesMax, List<Found> found) throws IOException {
         long bytes = 0;
         while (bytes < bytesMax && (advance() || passOldLoad())) {
             if (!isWaiting) {
-                position = batches.position();
+                point = here();
                 continue;
             }
             if (lastSequence() > afterSequence) {
                 bytes += batches.operationsTo() - batches.operationsFrom();
                 ChangeBatch batch = changes.of(batches);
                 MappedReads.settle();
-                if (batch != null) {
-                    found.add(new Found(batch, batches.position()));
+                if (batches.isRecycled()) {
+                    throw FeedLosses.notKept(batches.firstSequence(), null);
+                }
+                if (batch != null || !changes.created().isEmpty()) {
+                    found.add(new Found(batch, changes.created(), here()));
                 }
             }
             isWaiting = false;
-            position = batches.position();
+            point = here();
         }
     }
 
@@ -203,41 +288,68 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Begins to read a bulk load if one comes next.
+     * Reads the next piece of the bulk load that follows, if it may be given out.
      *
-     * @throws LogGap if nobody has kept it
+     * @throws LogGap if the load was not kept
      */
-    private boolean beginLoad() throws IOException {
-        if (!batches.isBeforeLoad()
-                || batches.loadedSequence() > writer.visibleSequence()
-                || !names.prepareAll(position)) {
-            return false;
+    private List<Found> readLoad() throws IOException {
+        if (batches.loadedSequence() > writer.visibleSequence() || !names.prepareAll(point.log())) {
+            return List.of();
         }
-        load =
+        LoadReader reader = load == null ? openLoad() : load;
+        load = null; // after a failure the piece is read again from its start
+        ChangeBatch piece;
+        try {
+            piece = reader.next();
+        } catch (Throwable failure) {
+            Cleanup.after(failure, reader::close);
+            throw failure;
+        }
+        if (piece.isContinued()) {
+            load = reader;
+            point = reader.pointAfter(point);
+        } else {
+            reader.close();
+            passLoad();
+        }
+        return List.of(new Found(piece, List.of(), point));
+    }
+
+    /** Opens the bulk load that follows, after the entries that were returned. */
+    private LoadReader openLoad() throws IOException {
+        LoadReader reader =
                 LoadReader.open(
                         loads,
                         batches.segmentBeforeLoad(),
                         storeId,
                         names,
-                        position.nextSequence() - 1,
+                        point.sequence(),
                         batches.loadedSequence(),
                         Instant.ofEpochMilli(batches.loadedMillis()));
-        if (load == null) {
+        if (reader == null) {
             throw batches.loadIsGone();
         }
-        return true;
+        try {
+            if (point.loadedEntries() > 0 && !reader.skipTo(point)) {
+                throw LogGap.ofReplaced(point.log());
+            }
+            return reader;
+        } catch (Throwable failure) {
+            Cleanup.after(failure, reader::close);
+            throw failure;
+        }
     }
 
-    /** Whoever goes on before the end of the load begins it again. */
-    private Found readLoad(LoadReader reader) throws IOException {
-        ChangeBatch piece = reader.next();
-        if (!piece.isContinued()) {
-            load = null;
-            reader.close();
-            batches.passLoad();
-            position = batches.position();
+    /** The stamp comes from the next header, which recovery rewrites unless it is durable. */
+    private void passLoad() throws IOException {
+        batches.passLoad();
+        isInDoubt = true; // files were not checked during the load
+        try {
+            LogFiles.of(directory).force(batches.position().segment());
+            point = here();
+        } catch (IOException e) {
+            point = FeedPoint.at(batches.position()); // a read-only medium may refuse an fsync
         }
-        return new Found(piece, position);
     }
 
     /** Moves to the next batch if it may be given out. */
@@ -246,12 +358,16 @@ public final class FeedReader implements AutoCloseable {
         return isWaiting
                 && (lastSequence() <= afterSequence
                         || (lastSequence() <= writer.visibleSequence()
-                                && names.prepare(batches, position)));
+                                && names.prepare(batches, point.log())));
     }
 
-    /** Returns where the log goes on after all that was read. */
-    public LogPosition position() {
-        return position;
+    /** Returns where the feed continues after all that was read. */
+    public FeedPoint point() {
+        return point;
+    }
+
+    private FeedPoint here() throws IOException {
+        return new FeedPoint(batches.position(), 0, batches.stamp());
     }
 
     private long lastSequence() {

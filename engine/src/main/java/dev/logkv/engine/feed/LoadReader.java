@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what a bulk load has added, in pieces. Engine threads only, one at a time. */
@@ -38,6 +39,8 @@ final class LoadReader implements AutoCloseable {
     private final Arena arena;
     private final Map<Long, ValueSegment> values = new HashMap<>();
     private final EntryCursor entries;
+    private final CRC32C checksum = new CRC32C();
+    private long count;
     private boolean hasMore;
 
     private LoadReader(
@@ -118,14 +121,39 @@ final class LoadReader implements AutoCloseable {
         while (hasMore && bytes < PIECE_BYTES) {
             Operation operation = entries.operation();
             String bucket = names.of(operation.bucket());
+            byte[] value = take(operation);
             if (bucket != null) {
-                changes.add(Changes.put(bucket, operation, value(operation)));
+                changes.add(Changes.put(bucket, operation, value));
             }
             bytes += operation.wholeBytes();
             hasMore = entries.next();
         }
         MappedReads.settle();
         return new ChangeBatch(hasMore ? sequenceBefore : sequence, time, changes, hasMore);
+    }
+
+    /** Skips the entries before a point; returns whether they match its stamp and more follow. */
+    boolean skipTo(FeedPoint point) throws IOException {
+        while (hasMore && count < point.loadedEntries()) {
+            take(entries.operation());
+            hasMore = entries.next();
+        }
+        MappedReads.settle();
+        return hasMore && pointAfter(point).equals(point);
+    }
+
+    /** Returns the point after the entries that were read, given an earlier point of this load. */
+    FeedPoint pointAfter(FeedPoint earlier) {
+        return new FeedPoint(earlier.log(), count, (int) checksum.getValue());
+    }
+
+    /** Counts an entry as read, and returns its value. */
+    private byte[] take(Operation operation) throws IOException {
+        byte[] value = value(operation);
+        checksum.update(Changes.key(operation));
+        checksum.update(value);
+        count++;
+        return value;
     }
 
     private byte[] value(Operation operation) throws IOException {

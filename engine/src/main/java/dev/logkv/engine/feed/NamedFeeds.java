@@ -1,6 +1,7 @@
 package dev.logkv.engine.feed;
 
 import dev.logkv.FeedInfo;
+import dev.logkv.FeedLost;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
@@ -9,6 +10,7 @@ import dev.logkv.engine.log.Holds;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogGap;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
@@ -24,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class NamedFeeds {
 
     /** Tells the holds of feeds from those of backups. */
-    private static final String PREFIX = "feed ";
+    private static final String PREFIX = LostFeeds.PREFIX;
+
+    /** Markers of dropped names, which {@link LostFeeds#ANY} no longer covers. */
+    private static final String DROPPED = "gone ";
 
     /** Those of feeds without a name, for as long as they are open. */
     private static final String PASSING = "open ";
@@ -47,18 +52,50 @@ public final class NamedFeeds {
     }
 
     /**
-     * Returns how far a feed was acknowledged.
+     * Returns the hold of a feed, which may be {@linkplain #isOf inherited}.
      *
-     * @return null if there is no such feed, or if it is one of another store that was here
+     * @return null if there is no such feed
      * @throws LogKVException.Corruption if its file is damaged
      */
-    public @Nullable Hold find(String name, StoredManifest store) throws IOException {
-        Hold hold = holds.read(PREFIX + name);
-        return hold != null
-                        && hold.storeId().equals(store.storeId())
-                        && hold.branch().equals(store.version().branch())
-                ? hold
-                : null;
+    public @Nullable Hold find(String name) throws IOException {
+        return holds.read(PREFIX + name);
+    }
+
+    /** Returns whether a hold was made in a store, and not inherited from another one. */
+    public static boolean isOf(StoredManifest store, Hold hold) {
+        return !hold.isMarker()
+                && hold.storeId().equals(store.storeId())
+                && hold.branch().equals(store.version().branch());
+    }
+
+    /**
+     * Checks that a feed without a position in this store is new.
+     *
+     * @throws FeedLost if it followed the store that this one was made from, or may have
+     */
+    public void checkNew(String name) throws IOException {
+        if (find(name) != null) {
+            throw FeedLosses.because(
+                    "feed '%s' followed the store that this one was restored, repaired or copied from, and is lost until it is dropped"
+                            .formatted(name),
+                    1);
+        }
+        if (mayBeInherited(name)) {
+            throw FeedLosses.because(
+                    "this store comes from a backup that records no feeds, so feed '%s' may have missed changes. If it is new, drop it once; otherwise"
+                            .formatted(name),
+                    1);
+        }
+    }
+
+    private boolean mayBeInherited(String name) throws IOException {
+        List<String> names = holds.names();
+        return names.contains(PREFIX + LostFeeds.ANY) && !names.contains(DROPPED + name);
+    }
+
+    /** Returns the handle by which an open feed moves its hold. */
+    public FeedHold open(Hold hold) {
+        return new FeedHold(holds, hold);
     }
 
     /**
@@ -91,22 +128,13 @@ public final class NamedFeeds {
         return hold.movedMillis() > hold.createdMillis();
     }
 
-    /** Lets go of what lies before a place. Durable when this returns. */
-    public Hold acknowledge(Hold hold, LogPosition position, long nowMillis) throws IOException {
-        return replace(hold.movedTo(position, Math.max(nowMillis, hold.createdMillis() + 1)));
-    }
-
-    /** Says how much is kept for a feed, and for how long. Durable when this returns. */
-    public Hold limit(Hold hold, long bytes, long millis) throws IOException {
-        return replace(hold.withLimits(bytes, millis));
-    }
-
-    /** A feed that was dropped meanwhile must not come back. */
-    private Hold replace(Hold next) throws IOException {
-        if (!next.name().startsWith(PREFIX) || holds.names().contains(next.name())) {
-            holds.put(next);
+    /** Reverts {@link #begin} for a feed that failed to open. */
+    public void revert(String name, @Nullable Hold earlier) throws IOException {
+        if (earlier == null) {
+            holds.drop(PREFIX + name);
+        } else {
+            holds.put(earlier);
         }
-        return next;
     }
 
     /**
@@ -134,18 +162,17 @@ public final class NamedFeeds {
         return hold;
     }
 
-    /** Drops what {@link #beginPassing} has made. */
-    public void end(Hold passing) throws IOException {
-        holds.drop(passing.name());
-    }
-
-    /** Drops a feed; returns whether there was one. */
-    public boolean drop(String name) throws IOException {
+    /** Drops a feed; returns whether there was one, or may have been. */
+    public boolean drop(String name, long nowMillis) throws IOException {
+        boolean isCovered = !name.equals(LostFeeds.ANY) && mayBeInherited(name);
+        if (isCovered) {
+            holds.put(Hold.marker(DROPPED + name, Hold.NO_BRANCH, nowMillis));
+        }
         boolean isThere = holds.names().contains(PREFIX + name);
         if (isThere) {
             holds.drop(PREFIX + name);
         }
-        return isThere;
+        return isThere || isCovered;
     }
 
     /**
@@ -160,7 +187,7 @@ public final class NamedFeeds {
         List<FeedInfo> feeds = new ArrayList<>();
         for (String name : holds.names()) {
             Hold hold = name.startsWith(PREFIX) ? readable(name) : null;
-            if (hold != null) {
+            if (hold != null && !name.equals(PREFIX + LostFeeds.ANY)) {
                 feeds.add(
                         new FeedInfo(
                                 name.substring(PREFIX.length()),

@@ -1,6 +1,8 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
@@ -18,6 +20,13 @@ import java.util.UUID;
  */
 public final class BatchReader implements AutoCloseable {
 
+    /** A {@link #stamp} that is not known. */
+    public static final int NO_STAMP = 0;
+
+    /** A writer that knows of a hold syncs within a second, and appends a mark within another. */
+    private static final long WITNESS_MILLIS_MAX = 3_000;
+
+    private final LogFiles files;
     private final LogWalk batches;
 
     /** Looks for what records say of those before them. */
@@ -31,7 +40,13 @@ public final class BatchReader implements AutoCloseable {
 
     private LogPosition position;
 
-    private BatchReader(LogWalk batches, LogWalk ahead) {
+    /** Log position of the end of batches that had no witness when they were seen. */
+    private long tailPosition;
+
+    private long tailSeenMillis;
+
+    private BatchReader(LogFiles files, LogWalk batches, LogWalk ahead) {
+        this.files = files;
         this.batches = batches;
         this.ahead = ahead;
         this.position = batches.position();
@@ -48,9 +63,9 @@ public final class BatchReader implements AutoCloseable {
             throws IOException {
         LogWalk batches = new LogWalk(files, storeId, from);
         try {
-            return new BatchReader(batches, new LogWalk(files, storeId, from));
+            return new BatchReader(files, batches, new LogWalk(files, storeId, from));
         } catch (Throwable failure) {
-            batches.close();
+            Cleanup.after(failure, batches::close);
             throw failure;
         }
     }
@@ -63,6 +78,73 @@ public final class BatchReader implements AutoCloseable {
      */
     public void durableTo(long logPosition) {
         durablePosition = Math.max(durablePosition, logPosition);
+    }
+
+    /** Returns the log position up to which the log is known to be durable. */
+    public long durablePosition() {
+        return durablePosition;
+    }
+
+    /**
+     * Notices a segment that was deleted or replaced under its name. Call it before each round of
+     * {@link #next}; the present batch can no longer be read afterwards.
+     *
+     * @return whether that happened. The caller then checks the manifest: a restored store can have
+     *     the same log so far
+     * @throws LogGap if the present files do not continue what was read
+     */
+    public boolean refresh() throws IOException {
+        boolean isChanged = batches.refresh(durablePosition);
+        ahead.useFileOf(batches);
+        durableTo(batches.flushedPosition());
+        return isChanged;
+    }
+
+    /**
+     * Fsyncs complete batches that have no witness, so that {@link #next} returns them. Recovery
+     * keeps every complete record that is on disk, whichever process synced it.
+     *
+     * <p>A running writer is given time to do that itself, since it takes back a group of synced
+     * writes that finds the disk full.
+     *
+     * @return whether more is durable than was known
+     */
+    public boolean syncAbandonedTail(Directory store, long nowMillis) throws IOException {
+        long before = durablePosition;
+        if (tailPosition <= durablePosition) {
+            tailPosition = lastBatchEnd(Long.MAX_VALUE);
+            tailSeenMillis = nowMillis;
+        }
+        if (tailPosition > durablePosition) {
+            if (!store.hasWriter()) {
+                syncTo(Long.MAX_VALUE);
+            } else if (Math.abs(nowMillis - tailSeenMillis) >= WITNESS_MILLIS_MAX) {
+                syncTo(tailPosition);
+            }
+        }
+        return durablePosition > before;
+    }
+
+    private void syncTo(long limit) throws IOException {
+        long end = lastBatchEnd(limit);
+        for (long number = batches.number(); number <= ahead.number(); number++) {
+            files.force(number);
+        }
+        durableTo(end);
+        tailPosition = 0;
+    }
+
+    /** Returns where the last unread batch up to a log position ends, or 0; notes all witnesses. */
+    private long lastBatchEnd(long limit) throws IOException {
+        long end = 0;
+        if (!batches.isBeforeLoad()) {
+            ahead.moveTo(batches.position());
+            while (ahead.next() && ahead.endPosition() <= limit) {
+                durableTo(ahead.record().durablePosition());
+                end = ahead.record().operations() > 0 ? ahead.endPosition() : end;
+            }
+        }
+        return end;
     }
 
     /**
@@ -92,8 +174,18 @@ public final class BatchReader implements AutoCloseable {
         return false;
     }
 
+    /** Moves back before the present batch, which {@link #next} then returns again. */
+    public void unread() throws IOException {
+        long offset = operationsFrom() - RecordFormat.HEADER_BYTES;
+        position = new LogPosition(batches.number(), offset, firstSequence());
+        batches.moveTo(position);
+    }
+
     /** Looks for a record that knows that what comes next is durable. */
     private boolean isMoreDurable() throws IOException {
+        if (batches.isBeforeLoad()) {
+            return true; // all is in tables
+        }
         ahead.moveTo(batches.position());
         while (ahead.next() || isWholeByNow()) {
             durablePosition = Math.max(durablePosition, ahead.record().durablePosition());
@@ -182,6 +274,16 @@ public final class BatchReader implements AutoCloseable {
         return position;
     }
 
+    /**
+     * Returns a fingerprint of the log before {@link #position}, or {@link #NO_STAMP}. Call it
+     * right after opening, after a batch or after {@link #passLoad}.
+     *
+     * @throws LogGap if the reader was opened where no record ends
+     */
+    public int stamp() throws IOException {
+        return batches.stamp();
+    }
+
     /** Returns the sequence number of the first operation of the batch. */
     public long firstSequence() {
         return batches.record().firstSequence();
@@ -205,6 +307,14 @@ public final class BatchReader implements AutoCloseable {
         return batches.bytes();
     }
 
+    /**
+     * Returns whether the writer has begun to reuse the batch's file, so that what was copied from
+     * it may be wrong. Only a reader that has lost its lock and its hold meets that.
+     */
+    public boolean isRecycled() {
+        return batches.isRecycled();
+    }
+
     /** Returns where the first operation begins. */
     public long operationsFrom() {
         return batches.record().operationsFrom();
@@ -216,8 +326,9 @@ public final class BatchReader implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        batches.close();
-        ahead.close();
+    public void close() throws IOException {
+        try (ahead) {
+            batches.close();
+        }
     }
 }

@@ -48,6 +48,19 @@ public interface LogFiles {
         }
     }
 
+    /** Fsyncs a segment that another process wrote. A deleted one is durable in tables. */
+    default void force(long number) throws IOException {
+        try (StoreFile file = open(number)) {
+            if (file != null && file.forcesStores()) {
+                file.force();
+            } else if (file != null) {
+                try (Arena arena = newArena()) {
+                    file.force(file.map(file.size(), false, arena));
+                }
+            }
+        }
+    }
+
     /** Returns the files of a store. */
     static LogFiles of(Directory directory) {
         return new LogFiles() {
@@ -62,7 +75,15 @@ public interface LogFiles {
 
             @Override
             public @Nullable StoreFile open(long number) throws IOException {
-                return directory.openIfPresent(SegmentFiles.name(number));
+                StoreFile file = directory.openIfPresent(SegmentFiles.name(number));
+                if (file != null || number != LogAnchor.FIRST.number()) {
+                    return file;
+                }
+                // Recovery renames the segment of an empty store away and back.
+                if (SegmentFiles.isFirstUnnamed(directory.list())) {
+                    file = directory.openIfPresent(SegmentFiles.unfinishedName(number));
+                }
+                return file != null ? file : directory.openIfPresent(SegmentFiles.name(number));
             }
 
             @Override

@@ -6,15 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says that a part of the log is gone that somebody still wanted to read: the store was done with
- * it, and nobody held it, or not long enough.
+ * it, and nobody held it, or not long enough. Or the files were replaced by those of another
+ * history.
  */
 @SuppressWarnings("serial") // nobody serializes it
 public final class LogGap extends IOException {
 
     private final LogPosition wanted;
     private final @Nullable LogPosition first;
+    private final boolean isReplaced;
 
-    private LogGap(LogPosition wanted, @Nullable LogPosition first) {
+    private LogGap(LogPosition wanted, @Nullable LogPosition first, boolean isReplaced) {
         super(
                 "the log is gone from operation %s on%s"
                         .formatted(
@@ -22,26 +24,56 @@ public final class LogGap extends IOException {
                                 first == null ? "" : " up to " + first.nextSequence()));
         this.wanted = wanted;
         this.first = first;
+        this.isReplaced = isReplaced;
     }
 
-    /** Returns the gap after a position, or null if all of the log is there from it on. */
+    /** Returns the gap after a position, or null if every operation after it is there. */
     public static @Nullable LogGap after(LogFiles files, LogPosition wanted) throws IOException {
+        try {
+            resume(files, wanted);
+            return null;
+        } catch (LogGap gap) {
+            return gap;
+        }
+    }
+
+    /**
+     * Returns a position itself, or the start of a later segment if the deleted ones before that
+     * had no operation after the position: only marks, or nothing.
+     *
+     * @throws LogGap if an operation is missing
+     */
+    static LogPosition resume(LogFiles files, LogPosition wanted) throws IOException {
         List<Long> numbers = files.numbers();
         if (numbers.isEmpty() || numbers.getLast() < wanted.segment()) {
-            return new LogGap(wanted, null);
+            throw ofReplaced(wanted); // a store never deletes its newest segment
         }
         long first = numbers.getLast();
         for (long number : numbers.reversed()) {
             first = number >= first - 1 ? number : first;
         }
         if (first <= wanted.segment()) {
-            return null;
+            return wanted;
         }
         SegmentHeader header = files.header(first);
         if (header == null) {
-            return new LogGap(wanted, null);
+            if (!files.numbers().contains(first)) {
+                return resume(files, wanted); // deleted since it was listed
+            }
+            throw new LogGap(wanted, null, false);
         }
-        return continues(header, wanted) ? null : new LogGap(wanted, LogPosition.at(header));
+        if (header.firstSequence() > wanted.nextSequence()) {
+            throw new LogGap(wanted, LogPosition.at(header), false);
+        }
+        if (header.firstSequence() < wanted.nextSequence()) {
+            throw ofReplaced(wanted);
+        }
+        return LogPosition.at(header);
+    }
+
+    /** Returns the gap where the files do not continue the log that was read up to a position. */
+    public static LogGap ofReplaced(LogPosition wanted) {
+        return new LogGap(wanted, null, true);
     }
 
     /**
@@ -51,7 +83,7 @@ public final class LogGap extends IOException {
      * @param sequence of all that was loaded
      */
     static LogGap ofLoad(LogPosition wanted, long sequence) {
-        return new LogGap(wanted, new LogPosition(wanted.segment() + 1, 0, sequence + 1));
+        return new LogGap(wanted, new LogPosition(wanted.segment() + 1, 0, sequence + 1), false);
     }
 
     /** Returns whether a segment begins right after what was read to its end. */
@@ -59,6 +91,11 @@ public final class LogGap extends IOException {
         return header.previousNumber() == end.segment()
                 && header.previousBytes() == end.offset()
                 && header.firstSequence() == end.nextSequence();
+    }
+
+    /** Returns whether the files have another history, rather than a shorter one. */
+    public boolean isReplaced() {
+        return isReplaced;
     }
 
     /** Returns from where on the log was wanted. */

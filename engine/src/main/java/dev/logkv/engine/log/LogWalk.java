@@ -3,10 +3,14 @@ package dev.logkv.engine.log;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogWalk implements AutoCloseable {
 
-    /** A segment that is mapped. */
+    /** A segment that is mapped. Its file stays open, to detect a replacement. */
     private record Opened(
-            SegmentHeader header, MemorySegment bytes, Arena arena, RecordScanner scanner) {}
+            SegmentHeader header,
+            MemorySegment bytes,
+            Arena arena,
+            RecordScanner scanner,
+            StoreFile file) {
+
+        void close() throws IOException {
+            try (file) {
+                arena.close();
+            }
+        }
+    }
 
     private final LogFiles files;
     private final UUID storeId;
@@ -32,6 +47,12 @@ final class LogWalk implements AutoCloseable {
     /** Whether the checksum of the record before the present place is known. */
     private boolean isChained;
 
+    /** Of the last batch that was read in this segment. */
+    private LogStamp stamp = LogStamp.UNKNOWN;
+
+    /** Whether the file is deleted, and its mapping was found to lead to the next segment. */
+    private boolean isDeleted;
+
     /**
      * @throws LogGap if that part of the log is gone
      */
@@ -41,7 +62,7 @@ final class LogWalk implements AutoCloseable {
         this.opened = open(from);
     }
 
-    /** Opens the segment of a position, or the next one if that was read to its end and is gone. */
+    /** Opens the segment of a position, or a later one if only deleted marks are in between. */
     private Opened open(LogPosition from) throws IOException {
         while (true) {
             Opened segment = open(from.segment());
@@ -49,11 +70,8 @@ final class LogWalk implements AutoCloseable {
                 segment.scanner().moveTo(from.offset(), from.nextSequence());
                 return segment;
             }
-            LogGap gap = LogGap.after(files, from);
-            if (gap != null) {
-                throw gap;
-            }
-            Opened next = open(from.segment() + 1);
+            long later = LogGap.resume(files, from).segment();
+            Opened next = later == from.segment() ? null : open(later);
             if (next != null) {
                 return next;
             } // it went at this moment
@@ -62,12 +80,21 @@ final class LogWalk implements AutoCloseable {
 
     /** Opens a segment, or returns null if there is no such file. */
     private @Nullable Opened open(long number) throws IOException {
+        StoreFile file = files.open(number);
+        if (file == null) {
+            return null;
+        }
+        try {
+            return map(number, file);
+        } catch (Throwable failure) {
+            Cleanup.after(failure, file::close);
+            throw failure;
+        }
+    }
+
+    private Opened map(long number, StoreFile file) throws IOException {
         Arena arena = files.newArena();
-        try (StoreFile file = files.open(number)) {
-            if (file == null) {
-                arena.close();
-                return null;
-            }
+        try {
             MemorySegment bytes = file.map(file.size(), false, arena);
             load(number, bytes, 0, SegmentHeader.BYTES);
             SegmentHeader header = SegmentHeader.read(bytes, file.name(), number);
@@ -75,9 +102,7 @@ final class LogWalk implements AutoCloseable {
                 throw new LogKVException.Corruption(
                         file.name(), 16, "it belongs to another store, " + header.storeId());
             }
-            RecordScanner scanner =
-                    new RecordScanner(bytes, (from, to) -> load(number, bytes, from, to), header);
-            return new Opened(header, bytes, arena, scanner);
+            return new Opened(header, bytes, arena, scanner(header, bytes), file);
         } catch (InternalError e) {
             arena.close();
             throw new IOException("cannot read the header of " + SegmentFiles.name(number), e);
@@ -85,6 +110,11 @@ final class LogWalk implements AutoCloseable {
             arena.close();
             throw failure;
         }
+    }
+
+    private RecordScanner scanner(SegmentHeader header, MemorySegment bytes) {
+        return new RecordScanner(
+                bytes, (from, to) -> load(header.number(), bytes, from, to), header);
     }
 
     private void load(long number, MemorySegment bytes, long from, long to) {
@@ -105,11 +135,113 @@ final class LogWalk implements AutoCloseable {
         isChained = false;
     }
 
-    private void replace(Opened next) {
+    private void replace(Opened next) throws IOException {
         Opened previous = opened;
         opened = next;
         following = null;
-        previous.arena().close();
+        isChained = false;
+        isDeleted = false;
+        stamp = LogStamp.UNKNOWN;
+        previous.close();
+    }
+
+    /**
+     * Follows the segment's name if it no longer refers to the mapped file. The old file receives
+     * no more records, or those of a copy of the store that has a hard link to it.
+     *
+     * @param knownPosition log position up to which a new file must equal the old one
+     * @return whether the file was deleted or replaced
+     * @throws LogGap if the present files do not continue what was read
+     */
+    boolean refresh(long knownPosition) throws IOException {
+        try {
+            if (opened.file().isCurrent()) {
+                if (!stamp.isIn(opened.bytes())) {
+                    throw LogGap.ofReplaced(position());
+                }
+                return false;
+            }
+            SegmentHeader present = files.header(number());
+            if (present == null) {
+                leaveDeleted();
+            } else if (present.equals(opened.header())) {
+                remap(knownPosition);
+            } else {
+                throw LogGap.ofReplaced(position());
+            }
+            return true;
+        } catch (InternalError e) {
+            throw new IOException("cannot read " + SegmentFiles.name(number()), e);
+        }
+    }
+
+    private void remap(long knownPosition) throws IOException {
+        Opened next = open(position());
+        try {
+            long known = Math.max(record().end(), knownPosition - opened.header().basePosition());
+            long differs = MappedReads.settled(() -> opened.bytes().mismatch(next.bytes()));
+            if (differs >= 0 && differs < known) {
+                throw LogGap.ofReplaced(position());
+            }
+        } catch (Throwable failure) {
+            Cleanup.after(failure, next::close);
+            throw failure;
+        }
+        LogStamp same = stamp;
+        replace(next);
+        stamp = same;
+    }
+
+    /** The mapping is read to its end if the next segment's header confirms its content. */
+    private void leaveDeleted() throws IOException {
+        SegmentHeader next = files.header(number() + 1);
+        if (next != null
+                && next.firstSequence() > record().nextSequence()
+                && (isDeleted ? next.equals(following) : leadsTo(next))) {
+            following = next;
+            isDeleted = true;
+        } else {
+            replace(open(position()));
+        }
+    }
+
+    private boolean leadsTo(SegmentHeader next) throws IOException {
+        RecordScanner rest = scanner(opened.header(), opened.bytes());
+        rest.moveTo(record().end(), record().nextSequence());
+        boolean isLinked = !isChained || record().lastChecksum() == next.previousChecksum();
+        while (rest.next()) {
+            isLinked = rest.lastChecksum() == next.previousChecksum();
+        }
+        return isLinked && rest.end() == next.previousBytes();
+    }
+
+    /** Returns the log position where this segment ends if a flush has deleted it, otherwise 0. */
+    long flushedPosition() {
+        return isDeleted ? requireNonNull(following).basePosition() : 0;
+    }
+
+    /** Maps the segment of another walk again if this one has a different file for it. */
+    void useFileOf(LogWalk other) throws IOException {
+        if (number() == other.number()
+                && !opened.file().isCurrent()
+                && other.opened.file().isCurrent()) {
+            replace(open(other.position()));
+        }
+    }
+
+    /** Returns whether the file is being reused. The writer overwrites its header first. */
+    boolean isRecycled() {
+        VarHandle.loadLoadFence();
+        return MappedReads.settled(() -> Envelope.fileNumber(opened.bytes()) != number());
+    }
+
+    /** Returns the stamp of the present place; scans the segment if no batch of it was read. */
+    int stamp() throws IOException {
+        if (stamp.offset() == 0) {
+            SegmentHeader header = opened.header();
+            stamp = LogStamp.find(header, scanner(header, opened.bytes()), position());
+        }
+        return stamp.value();
     }
 
     /**
@@ -128,26 +260,31 @@ final class LogWalk implements AutoCloseable {
                     return false;
                 }
                 enter(following);
-            } else {
-                following = findFollowing();
-                if (following == null) {
-                    return false;
-                }
-                // All records were there before that header was: look again.
-            }
+            } else if (!findFollowing()) {
+                return false;
+            } // All records were there before that header was: look again.
         }
         isChained = true;
+        if (record().operations() > 0) {
+            stamp = LogStamp.of(record());
+        }
         return true;
     }
 
-    private @Nullable SegmentHeader findFollowing() throws IOException {
+    /** Finds the next header, or steps over deleted empty segments; false if the log ends here. */
+    private boolean findFollowing() throws IOException {
         List<Long> numbers = files.numbers();
-        SegmentHeader next = files.header(number() + 1);
-        if (next == null && !numbers.isEmpty() && numbers.getLast() > number() + 1) {
+        following = files.header(number() + 1);
+        if (following != null || numbers.isEmpty() || numbers.getLast() <= number() + 1) {
+            return following != null;
+        }
+        LogPosition later = LogGap.resume(files, position());
+        if (later.segment() == number()) {
             throw damage(
                     SegmentFiles.name(number() + 1), 0, "the header of the segment is damaged");
         }
-        return next;
+        replace(open(later));
+        return true;
     }
 
     /** Returns whether all records were read before a bulk load, which is not in the log. */
@@ -199,7 +336,10 @@ final class LogWalk implements AutoCloseable {
     private void enter(SegmentHeader next) throws IOException {
         Opened segment = open(next.number());
         if (segment == null) {
-            throw damage(SegmentFiles.name(next.number()), 0, "the file is missing");
+            segment = open(LogPosition.at(next)); // it may have been empty
+        } else if (!segment.header().equals(next)) {
+            segment.close();
+            throw LogGap.ofReplaced(position());
         }
         replace(segment);
         isChained = true;
@@ -224,7 +364,8 @@ final class LogWalk implements AutoCloseable {
         return opened.scanner().durablePositionAnywhere(endPosition()) > endPosition();
     }
 
-    private long number() {
+    /** Returns the number of the present segment. */
+    long number() {
         return opened.header().number();
     }
 
@@ -249,7 +390,7 @@ final class LogWalk implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        opened.arena().close();
+    public void close() throws IOException {
+        opened.close();
     }
 }

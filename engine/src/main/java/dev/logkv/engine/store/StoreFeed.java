@@ -3,19 +3,26 @@ package dev.logkv.engine.store;
 import dev.logkv.ChangeBatch;
 import dev.logkv.ChangeFeed;
 import dev.logkv.FeedLost;
+import dev.logkv.FeedPosition;
 import dev.logkv.Snapshot;
+import dev.logkv.engine.feed.FeedHold;
+import dev.logkv.engine.feed.FeedPoint;
 import dev.logkv.engine.feed.FeedReader;
-import dev.logkv.engine.feed.NamedFeeds;
-import dev.logkv.engine.log.Hold;
+import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A feed of an open store. Reads some batches ahead, each time that it has none left. */
+/**
+ * A feed of an open store. Reads some batches ahead, each time that it has none left. Thread-safe.
+ */
 final class StoreFeed implements ChangeFeed {
 
     /** Ends reading ahead: enough for a call of the engine to be shared by many batches. */
@@ -38,71 +45,66 @@ final class StoreFeed implements ChangeFeed {
     private final StoreParts parts;
     private final FeedReader reader;
     private final @Nullable Snapshot snapshot;
-    private final @Nullable Name name;
+    private final UUID storeId;
 
-    /** What keeps the log for a feed without a name, or null. */
-    private final @Nullable Name passing;
+    /** Null for a feed without a name in a directory that this process cannot write to. */
+    private final @Nullable FeedHold hold;
 
+    private final FileAction unlock;
+    private final PassedPlaces passed = new PassedPlaces();
     private final Queue<FeedReader.Found> ahead = new ArrayDeque<>();
 
-    /** Where the log goes on after what was returned. */
-    private LogPosition position;
+    /** Buckets created since {@link #next} last returned. */
+    private final List<String> pending = new ArrayList<>();
+
+    private List<String> created = List.of();
+
+    /** Where the feed continues after what was returned. */
+    private FeedPoint point;
 
     private long sequence;
+
+    /** The consumer has acknowledged all that it was given once the hold is past this number. */
+    private long givenSequence;
+
+    /** Why the feed has ended, or null. */
+    private @Nullable FeedLost lost;
+
     private boolean isClosed;
 
-    /** How the store knows a feed. */
-    static final class Name {
-
-        private final NamedFeeds feeds;
-        private final PassedPlaces passed = new PassedPlaces();
-        private Hold hold;
-
-        Name(NamedFeeds feeds, Hold hold) {
-            this.feeds = feeds;
-            this.hold = hold;
-        }
-
-        /** Has the store keep its log for a feed without a name no more. */
-        void end() throws IOException {
-            feeds.end(hold);
-        }
+    /** Work for an engine thread. */
+    @FunctionalInterface
+    interface FileAction {
+        void run() throws IOException;
     }
 
     /**
      * @param reader closed with this
      * @param afterSequence of the last operation before the feed
      * @param snapshot closed with this, or null
-     * @param name or null for none
-     * @param passing keeps the log for a feed without a name, or null
+     * @param unlock frees the feed's name; may be called twice
      */
     StoreFeed(
             StoreParts parts,
             FeedReader reader,
             long afterSequence,
             @Nullable Snapshot snapshot,
-            @Nullable Name name,
-            @Nullable Name passing) {
-        this.passing = passing;
+            @Nullable FeedHold hold,
+            FileAction unlock) {
         this.parts = parts;
         this.reader = reader;
-        this.position = reader.position();
+        this.storeId = parts.checkpointer().id();
+        this.point = reader.point();
         this.sequence = afterSequence;
         this.snapshot = snapshot;
-        this.name = name;
+        this.hold = hold;
+        this.unlock = unlock;
     }
 
-    /** Says what is gone. */
-    static FeedLost lost(long lostSequence, long firstSequence) {
-        return new FeedLost(
-                "the store has not kept the changes from operation %s on%s: begin again with a snapshot"
-                        .formatted(
-                                lostSequence,
-                                firstSequence == FeedLost.NOTHING
-                                        ? ""
-                                        : ", those from " + firstSequence + " on are there"),
-                lostSequence,
-                firstSequence);
+    /** Moves to the start of the feed, once the log before it is durable. */
+    synchronized void skip() {
+        run("changes", reader::skip);
+        point = reader.point();
     }
 
     @Override
@@ -111,27 +113,63 @@ final class StoreFeed implements ChangeFeed {
     }
 
     @Override
-    public @Nullable ChangeBatch next() {
-        checkOpen();
-        if (ahead.isEmpty()) {
-            ahead.addAll(StoreFeeds.call(parts, "changes", () -> reader.read(AHEAD_BYTES)));
-        }
-        moveOn();
-        FeedReader.Found found = ahead.poll();
-        position = found == null ? reader.position() : found.end();
-        sequence = Math.max(sequence, position.nextSequence() - 1);
-        if (name != null && found != null) {
-            name.passed.add(position);
-        }
-        return found == null ? null : found.batch();
+    public synchronized @Nullable ChangeBatch next() {
+        return deliver(poll());
     }
 
-    /** Says now and then that a feed without a name is still there. */
-    private void moveOn() {
+    private synchronized @Nullable ChangeBatch deliver(@Nullable ChangeBatch batch) {
+        created = List.copyOf(pending);
+        pending.clear();
+        return batch;
+    }
+
+    private synchronized @Nullable ChangeBatch poll() {
+        checkOpen();
+        if (lost != null) {
+            throw lost;
+        }
+        while (true) {
+            if (ahead.isEmpty()) {
+                run("changes", this::readAhead);
+            }
+            FeedReader.Found found = ahead.poll();
+            point = found == null ? reader.point() : found.end();
+            sequence = Math.max(sequence, point.sequence());
+            if (found == null) {
+                return null;
+            }
+            if (hold != null && hold.isNamed()) {
+                passed.add(point.log());
+            }
+            pending.addAll(found.created());
+            if (found.batch() != null) {
+                givenSequence = point.sequence();
+                return found.batch();
+            }
+        }
+    }
+
+    private void readAhead() throws IOException {
+        ahead.addAll(reader.read(AHEAD_BYTES, parts.environment().scheduler().millis()));
         long now = parts.environment().clock().millis();
-        Name held = passing;
-        if (held != null && now - held.hold.movedMillis() > MOVED_MILLIS) {
-            acknowledge(held, position);
+        if (hold != null && !hold.isNamed() && Math.abs(now - hold.movedMillis()) > MOVED_MILLIS) {
+            hold.acknowledge(point.log(), now); // shows that the feed is still open
+        } else if (ahead.isEmpty()) {
+            skipUnseen();
+        }
+    }
+
+    /**
+     * Moves the hold past bucket creations, which come without a batch to acknowledge. Otherwise an
+     * idle feed would be lost when their segment expires.
+     */
+    private void skipUnseen() throws IOException {
+        if (hold != null && hold.isNamed() && pending.isEmpty()) {
+            long held = hold.from().nextSequence() - 1;
+            if (givenSequence <= held && held < point.sequence()) {
+                hold.skipTo(point.log());
+                passed.clear();
+            }
         }
     }
 
@@ -140,10 +178,10 @@ final class StoreFeed implements ChangeFeed {
         long end = System.nanoTime() + min(patience, PATIENCE_MAX).toNanos();
         long pause = LOOK_MILLIS_MIN;
         while (true) {
-            ChangeBatch batch = next();
+            ChangeBatch batch = poll();
             long left = end - System.nanoTime();
             if (batch != null || left <= 0) {
-                return batch;
+                return deliver(batch);
             }
             Thread.sleep(Math.min(pause, TimeUnit.NANOSECONDS.toMillis(left) + 1));
             pause = Math.min(2 * pause, LOOK_MILLIS_MAX);
@@ -151,62 +189,90 @@ final class StoreFeed implements ChangeFeed {
     }
 
     @Override
-    public long sequence() {
+    public synchronized long sequence() {
         return sequence;
     }
 
     @Override
-    public void acknowledge() {
-        Name known = known();
-        known.passed.clear();
-        acknowledge(known, position);
+    public synchronized FeedPosition position() {
+        return point.in(storeId);
     }
 
     @Override
-    public void acknowledge(long upTo) {
-        Name known = known();
+    public synchronized List<String> createdBuckets() {
+        if (!created.isEmpty()) {
+            givenSequence = point.sequence();
+        }
+        return created;
+    }
+
+    @Override
+    public synchronized void acknowledge() {
+        FeedHold known = known();
+        passed.clear();
+        acknowledge(known, point.log());
+    }
+
+    @Override
+    public synchronized void acknowledge(long upTo) {
+        FeedHold known = known();
         if (upTo > sequence) {
             throw new IllegalArgumentException(
                     "the feed has returned nothing after operation %s, and %s is acknowledged"
                             .formatted(sequence, upTo));
         }
-        LogPosition place = known.passed.take(upTo);
+        LogPosition place = passed.take(upTo);
         if (place != null) {
             acknowledge(known, place);
         }
     }
 
-    private void acknowledge(Name known, LogPosition place) {
+    @Override
+    public synchronized void acknowledge(FeedPosition upTo) {
+        int order = upTo.compareTo(position());
+        if (order > 0) {
+            throw new IllegalArgumentException(
+                    "the feed is at %s, and has not reached %s".formatted(position(), upTo));
+        } else if (order == 0) {
+            acknowledge();
+        } else {
+            acknowledge(upTo.sequence());
+        }
+    }
+
+    private void acknowledge(FeedHold known, LogPosition place) {
         long now = parts.environment().clock().millis();
-        known.hold =
-                StoreFeeds.call(
-                        parts,
-                        "acknowledge",
-                        () -> known.feeds.acknowledge(known.hold, place, now));
+        run("acknowledge", () -> known.acknowledge(place, now));
     }
 
     @Override
-    public void keep(long bytes, Duration time) {
-        Name known = known();
-        known.hold =
-                StoreFeeds.call(
-                        parts,
-                        "keep",
-                        () -> known.feeds.limit(known.hold, bytes, min(time, KEPT_MAX).toMillis()));
+    public synchronized void keep(long bytes, Duration time) {
+        FeedHold known = known();
+        run("keep", () -> known.limit(bytes, min(time, KEPT_MAX).toMillis()));
+    }
+
+    /** A lost feed frees its name, so that the consumer can begin again before closing it. */
+    private void run(String name, FileAction action) {
+        try {
+            StoreFeeds.run(parts, name, action);
+        } catch (FeedLost e) {
+            lost = e;
+            Cleanup.after(e, () -> StoreFeeds.run(parts, name, unlock));
+            throw e;
+        }
     }
 
     private static Duration min(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private Name known() {
+    private FeedHold known() {
         checkOpen();
-        Name known = name;
-        if (known == null) {
+        if (hold == null || !hold.isNamed()) {
             throw new IllegalStateException(
-                    "this feed has no name: keep its sequence(), and go on with FeedStart.after");
+                    "this feed has no name: keep its position(), and resume with changesAfter");
         }
-        return known;
+        return hold;
     }
 
     private void checkOpen() {
@@ -217,7 +283,7 @@ final class StoreFeed implements ChangeFeed {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         if (isClosed) {
             return;
         }
@@ -225,15 +291,20 @@ final class StoreFeed implements ChangeFeed {
         if (snapshot != null) {
             snapshot.close();
         }
-        StoreFeeds.call(
+        StoreFeeds.run(
                 parts,
                 "close-feed",
                 () -> {
-                    if (passing != null) {
-                        passing.end();
+                    Cleanup cleanup = new Cleanup();
+                    if (hold != null) {
+                        cleanup.run(hold::end);
                     }
-                    reader.close();
-                    return Boolean.TRUE;
+                    if (lost == null) {
+                        cleanup.run(this::skipUnseen);
+                    }
+                    cleanup.run(reader::close);
+                    cleanup.run(unlock::run);
+                    cleanup.finish();
                 });
     }
 }

@@ -2,27 +2,36 @@ package dev.logkv.engine.store;
 
 import dev.logkv.ChangeFeed;
 import dev.logkv.FeedInfo;
-import dev.logkv.FeedLost;
+import dev.logkv.FeedPosition;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKVException;
 import dev.logkv.Snapshot;
+import dev.logkv.engine.feed.FeedHold;
+import dev.logkv.engine.feed.FeedLosses;
 import dev.logkv.engine.feed.FeedPlace;
+import dev.logkv.engine.feed.FeedPoint;
 import dev.logkv.engine.feed.FeedReader;
 import dev.logkv.engine.feed.NamedFeeds;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.fs.NamedLock;
 import dev.logkv.engine.log.Hold;
 import dev.logkv.engine.log.LoadedFiles;
+import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogGap;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.version.LiveManifest;
 import dev.logkv.engine.version.StoredManifest;
+import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.Faults;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the feeds of a store, and knows those that have a name. May be used by many threads. */
@@ -33,6 +42,9 @@ final class StoreFeeds {
 
     /** Whether another process writes to the store, if anybody. */
     private final boolean isReader;
+
+    /** Of the names of open feeds. */
+    private final Set<NamedLock> locks = ConcurrentHashMap.newKeySet();
 
     StoreFeeds(StoreParts parts, Catalog catalog, boolean isReader) {
         this.parts = parts;
@@ -46,29 +58,17 @@ final class StoreFeeds {
      * @param name or null for none
      */
     ChangeFeed open(@Nullable String name, FeedStart start) {
-        if (name != null && name.isBlank()) {
-            throw new IllegalArgumentException("the name of a feed is empty");
-        }
         Snapshot snapshot =
                 start instanceof FeedStart.WithSnapshot ? new StoreSnapshot(parts) : null;
         try {
-            if (!isReader) {
-                // What the snapshot shows must not go, and the store knows where the feed begins.
-                parts.groupCommit().sync();
-            }
-            StoreFeed feed = call("changes", () -> open(name, start, snapshot));
-            try {
-                if (!isReader) {
-                    // What the feed knows of the buckets by now, its part of the log has to tell.
-                    parts.groupCommit().sync();
-                    // And from now on the log is synced every second, whatever the options say.
-                    call("changes", parts.finished()::isHeldNow);
-                }
-            } catch (Throwable failure) {
-                Cleanup.after(failure, feed::close);
-                throw failure;
-            }
-            return feed;
+            return openWith(
+                    name,
+                    origin ->
+                            name == null
+                                    ? unnamed(
+                                            origin,
+                                            hold -> begin(origin, start, snapshot, _ -> hold))
+                                    : named(name, start, snapshot, origin));
         } catch (Throwable failure) {
             if (snapshot != null) {
                 snapshot.close();
@@ -77,37 +77,123 @@ final class StoreFeeds {
         }
     }
 
-    private StoreFeed open(@Nullable String name, FeedStart start, @Nullable Snapshot snapshot)
-            throws IOException {
-        Directory directory =
-                parts.environment().fileSystem().openDirectoryForReading(parts.directory().path());
-        try {
-            directory.share();
-            StoredManifest store = LiveManifest.read(directory, found -> found);
-            Origin origin = new Origin(directory, store, writer(directory));
-            return name == null
-                    ? unnamed(start, snapshot, origin)
-                    : named(name, start, snapshot, origin);
-        } catch (Throwable failure) {
-            Cleanup.after(failure, directory::close);
-            throw failure;
+    /**
+     * Opens a feed right after a position.
+     *
+     * @param name or null for none
+     */
+    ChangeFeed resume(@Nullable String name, FeedPosition position) {
+        UUID id = parts.checkpointer().id();
+        if (!position.storeId().equals(id)) {
+            throw FeedLosses.because(
+                    "the position belongs to store %s, and this is store %s; a restored, repaired or checkpointed store is another one"
+                            .formatted(position.storeId(), id),
+                    position.sequence() + 1);
         }
+        FeedPoint from = FeedPoint.of(position);
+        return openWith(
+                name,
+                origin ->
+                        name == null
+                                ? unnamed(origin, hold -> resume(origin, from, _ -> hold))
+                                : resume(origin, from, at -> moved(name, at, origin.store())));
+    }
+
+    private StoreFeed resume(
+            Origin origin, FeedPoint from, Step<LogPosition, @Nullable FeedHold> holding)
+            throws IOException {
+        return read(origin, from, from.sequence(), null, holding);
+    }
+
+    /** A part of opening a feed, for an engine thread. */
+    @FunctionalInterface
+    private interface Step<T extends @Nullable Object, R extends @Nullable Object> {
+        R apply(T input) throws IOException;
     }
 
     /**
      * What a feed reads.
      *
      * @param directory of the store, for this feed alone
+     * @param lock of the feed's name, or null
      */
-    private record Origin(Directory directory, StoredManifest store, FeedReader.Writer writer) {}
+    private record Origin(
+            Directory directory,
+            StoredManifest store,
+            FeedReader.Writer writer,
+            @Nullable NamedLock lock) {}
 
-    private StoreFeed unnamed(FeedStart start, @Nullable Snapshot snapshot, Origin origin)
-            throws IOException {
-        StoreFeed.Name passing = passing(origin.store());
+    private StoreFeed openWith(@Nullable String name, Step<Origin, StoreFeed> opening) {
+        if (name != null && name.isBlank()) {
+            throw new IllegalArgumentException("the name of a feed is empty");
+        }
+        if (isReader) {
+            return call("changes", () -> openFiles(name, opening));
+        }
+        // What the snapshot shows must not go, and the store knows where the feed begins.
+        parts.groupCommit().sync();
+        StoreFeed feed = call("changes", () -> openFiles(name, opening));
         try {
-            long after = sequence(start, snapshot, origin.directory());
-            FeedReader reader = read(origin, place(origin.directory(), after), after);
-            return new StoreFeed(parts, reader, after, snapshot, null, passing);
+            // What the feed knows of the buckets by now, its part of the log has to tell.
+            parts.groupCommit().sync();
+            // And from now on the log is synced every second, whatever the options say.
+            call("changes", parts.finished()::isHeldNow);
+            feed.skip();
+            return feed;
+        } catch (Throwable failure) {
+            Cleanup.after(failure, feed::close);
+            throw failure;
+        }
+    }
+
+    private StoreFeed openFiles(@Nullable String name, Step<Origin, StoreFeed> opening)
+            throws IOException {
+        Directory directory =
+                parts.environment().fileSystem().openDirectoryForReading(parts.directory().path());
+        NamedLock lock = null;
+        try {
+            lock = name == null ? null : lock(name);
+            directory.share();
+            StoredManifest store = LiveManifest.read(directory, found -> found);
+            return opening.apply(new Origin(directory, store, writer(directory), lock));
+        } catch (Throwable failure) {
+            NamedLock taken = lock;
+            Cleanup.after(failure, () -> unlock(taken));
+            Cleanup.after(failure, directory::close);
+            throw failure;
+        }
+    }
+
+    private NamedLock lock(String name) throws IOException {
+        NamedLock lock = writable().tryLock(LostFeeds.PREFIX + name, NamedLock.Mode.EXCLUSIVE);
+        if (lock == null) {
+            throw new LogKVException.Locked(
+                    "feed '%s' is already open: stop the other consumer, or give each its own name"
+                            .formatted(name),
+                    new LogKVException.Locked(parts.directory().path(), "by another consumer"));
+        }
+        locks.add(lock);
+        return lock;
+    }
+
+    private void unlock(@Nullable NamedLock lock) throws IOException {
+        if (lock != null && locks.remove(lock)) {
+            lock.close();
+        }
+    }
+
+    /** Frees the names of feeds that were left open when the store closed. */
+    void close() {
+        for (NamedLock lock : locks) {
+            run(parts, "close-feed", () -> unlock(lock));
+        }
+    }
+
+    private StoreFeed unnamed(Origin origin, Step<@Nullable FeedHold, StoreFeed> opening)
+            throws IOException {
+        FeedHold passing = passing(origin.store());
+        try {
+            return opening.apply(passing);
         } catch (Throwable failure) {
             if (passing != null) {
                 Cleanup.after(failure, passing::end);
@@ -122,43 +208,68 @@ final class StoreFeeds {
         Directory directory = origin.directory();
         StoredManifest store = origin.store();
         NamedFeeds feeds = new NamedFeeds(writable());
-        Hold hold = feeds.find(name, store);
-        if (hold != null && (snapshot == null || NamedFeeds.isAcknowledged(hold))) {
+        Hold hold = feeds.find(name);
+        if (hold != null
+                && NamedFeeds.isOf(store, hold)
+                && (snapshot == null || NamedFeeds.isAcknowledged(hold))) {
             if (snapshot != null) {
                 snapshot.close();
             }
-            long after = hold.from().nextSequence() - 1;
-            FeedReader reader = read(origin, hold.from(), after);
-            return new StoreFeed(parts, reader, after, null, new StoreFeed.Name(feeds, hold), null);
+            return resume(origin, FeedPoint.at(hold.from()), _ -> feeds.open(hold));
+        }
+        if (snapshot == null) {
+            feeds.checkNew(name);
+            if (!store.version().branch().equals(Version.TRUNK)) {
+                parts.events()
+                        .warn(
+                                "feed '%s' starts as a new feed in a restored store or checkpoint."
+                                        + " If its consumer followed the original, drop the feed"
+                                        + " and begin again with a snapshot",
+                                name);
+            }
         }
         place(directory, sequence(start, snapshot, directory)); // or throws, and there is no feed
         // Held before it is looked for again, so that it cannot go.
-        long now = parts.environment().clock().millis();
+        long now = nowMillis();
         feeds.begin(name, store, LogPosition.at(store.version().log()), hold, now);
         try {
-            long after = sequence(start, snapshot, directory);
-            LogPosition from = place(directory, after);
-            FeedReader reader = read(origin, from, after);
-            reader.skip();
-            Hold begun = feeds.begin(name, store, reader.position(), hold, now);
-            return new StoreFeed(
-                    parts, reader, after, snapshot, new StoreFeed.Name(feeds, begun), null);
+            return begin(
+                    origin,
+                    start,
+                    snapshot,
+                    at -> feeds.open(feeds.begin(name, store, at, hold, now)));
         } catch (Throwable failure) {
-            Cleanup.after(failure, () -> feeds.drop(name));
+            Cleanup.after(failure, () -> feeds.revert(name, hold));
             throw failure;
         }
     }
 
+    /** Acknowledges a position for a name, which may be new or further ahead. */
+    private FeedHold moved(String name, LogPosition to, StoredManifest store) throws IOException {
+        NamedFeeds feeds = new NamedFeeds(writable());
+        Hold known = feeds.find(name);
+        FeedHold hold =
+                feeds.open(
+                        known != null && NamedFeeds.isOf(store, known)
+                                ? known
+                                : feeds.begin(name, store, to, known, nowMillis()));
+        hold.acknowledge(to, nowMillis());
+        return hold;
+    }
+
     /** Has the store keep its log while a feed without a name is open, if this process may. */
-    private StoreFeed.@Nullable Name passing(StoredManifest store) {
+    private @Nullable FeedHold passing(StoredManifest store) {
         try {
             NamedFeeds feeds = new NamedFeeds(writable());
             long number = parts.environment().random().nextLong();
-            return new StoreFeed.Name(
-                    feeds, feeds.beginPassing(number, store, parts.environment().clock().millis()));
+            return feeds.open(feeds.beginPassing(number, store, nowMillis()));
         } catch (IOException | RuntimeException e) {
             return null; // it may then lose something if it is slow, and is told
         }
+    }
+
+    private long nowMillis() {
+        return parts.environment().clock().millis();
     }
 
     private FeedReader.Writer writer(Directory directory) {
@@ -174,29 +285,54 @@ final class StoreFeeds {
     private long forceLog(Directory directory) {
         Segment[] segments = parts.state().view().segments();
         long end = segments[0].header().basePosition() + segments[0].usedBytes();
-        boolean isForced = true;
-        for (Segment segment : segments) {
-            try (StoreFile file = directory.openIfPresent(segment.name())) {
-                if (file != null) {
-                    file.force();
-                    isForced &= file.forcesStores();
-                }
-            } catch (IOException e) {
-                isForced = false; // a medium that is only read has nothing to force
+        try {
+            for (Segment segment : segments) {
+                LogFiles.of(directory).force(segment.header().number());
             }
+            return end;
+        } catch (IOException e) {
+            return 0; // a medium that is only read has nothing to force
         }
-        return isForced ? end : 0;
     }
 
-    private FeedReader read(Origin origin, LogPosition from, long after) throws IOException {
-        return FeedReader.open(
-                origin.directory(),
-                loads(origin.directory()),
-                origin.store().storeId(),
-                from,
-                after,
-                catalog.buckets(), // as they are by now: it has to be known what was there before
-                origin.writer());
+    private StoreFeed begin(
+            Origin origin,
+            FeedStart start,
+            @Nullable Snapshot snapshot,
+            Step<LogPosition, @Nullable FeedHold> holding)
+            throws IOException {
+        long after = sequence(start, snapshot, origin.directory());
+        return read(
+                origin, FeedPoint.at(place(origin.directory(), after)), after, snapshot, holding);
+    }
+
+    /**
+     * @param holding returns the feed's hold, given where the feed starts
+     */
+    private StoreFeed read(
+            Origin origin,
+            FeedPoint from,
+            long after,
+            @Nullable Snapshot snapshot,
+            Step<LogPosition, @Nullable FeedHold> holding)
+            throws IOException {
+        FeedReader reader =
+                FeedReader.open(
+                        origin.directory(),
+                        loads(origin.directory()),
+                        origin.store(),
+                        from,
+                        after,
+                        // As they are by now: it has to be known what was there before.
+                        catalog.buckets(),
+                        origin.writer());
+        try {
+            FeedHold hold = holding.apply(reader.point().log());
+            return new StoreFeed(parts, reader, after, snapshot, hold, () -> unlock(origin.lock()));
+        } catch (Throwable failure) {
+            Cleanup.after(failure, reader::close);
+            throw failure;
+        }
     }
 
     /** Returns the sequence number of the last operation before the feed. */
@@ -226,8 +362,7 @@ final class StoreFeeds {
         LogPosition place = FeedPlace.before(directory, after);
         if (place == null) {
             LogPosition oldest = FeedPlace.oldest(directory, loads(directory));
-            throw StoreFeed.lost(
-                    after + 1, oldest == null ? FeedLost.NOTHING : oldest.nextSequence());
+            throw FeedLosses.notKept(after + 1, oldest);
         }
         return place;
     }
@@ -238,7 +373,7 @@ final class StoreFeeds {
 
     /** Drops a feed; returns whether there was one. */
     boolean drop(String name) {
-        return call("drop-feed", () -> new NamedFeeds(writable()).drop(name));
+        return call("drop-feed", () -> new NamedFeeds(writable()).drop(name, nowMillis()));
     }
 
     /** Returns the directory with the right to write to it, which needs no lock for a hold. */
@@ -266,19 +401,27 @@ final class StoreFeeds {
     }
 
     /** Calls something that reads or writes files, and explains its failure. */
-    static <T> T call(StoreParts parts, String name, Callable<T> action) {
+    private static <T> T call(StoreParts parts, String name, Callable<T> action) {
         try {
             return parts.environment().scheduler().call(name, action);
         } catch (LogGap gap) {
-            LogPosition first = gap.first();
-            throw StoreFeed.lost(
-                    gap.wanted().nextSequence(),
-                    first == null ? FeedLost.NOTHING : first.nextSequence());
+            throw FeedLosses.of(gap);
         } catch (IOException e) {
             throw new LogKVException.Io("cannot read the log for a feed: " + e, e);
         } catch (Exception e) {
             throw parts.health().explain(Faults.rethrow(e));
         }
+    }
+
+    /** As above, without a result. */
+    static void run(StoreParts parts, String name, StoreFeed.FileAction action) {
+        call(
+                parts,
+                name,
+                () -> {
+                    action.run();
+                    return Boolean.TRUE;
+                });
     }
 
     /** What this process knows of the store that it writes to. */

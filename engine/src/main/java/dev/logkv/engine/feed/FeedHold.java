@@ -1,0 +1,92 @@
+package dev.logkv.engine.feed;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.log.Hold;
+import dev.logkv.engine.log.Holds;
+import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.LostFeeds;
+import java.io.IOException;
+
+/** The hold of an open feed. Changes are durable on return. Engine threads only, one at a time. */
+public final class FeedHold {
+
+    private final Holds holds;
+    private Hold hold;
+
+    /** The last value written, which a failed write may also have left in the file. */
+    private Hold attempted;
+
+    FeedHold(Holds holds, Hold hold) {
+        this.holds = holds;
+        this.hold = hold;
+        this.attempted = hold;
+    }
+
+    /** Returns whether the feed has a name. */
+    public boolean isNamed() {
+        return hold.name().startsWith(LostFeeds.PREFIX);
+    }
+
+    /** Returns where the held log starts. */
+    public LogPosition from() {
+        return hold.from();
+    }
+
+    /** Returns when the feed was last acknowledged, or created. */
+    public long movedMillis() {
+        return hold.movedMillis();
+    }
+
+    /** Releases the log before a position. */
+    public void acknowledge(LogPosition position, long nowMillis) throws IOException {
+        replace(hold.movedTo(position, Math.max(nowMillis, hold.createdMillis() + 1)));
+    }
+
+    /** Moves past operations that consumers do not see. This is not an acknowledgement. */
+    public void skipTo(LogPosition position) throws IOException {
+        replace(hold.movedTo(position, hold.movedMillis()));
+    }
+
+    /** Sets how much is kept, and for how long. */
+    public void limit(long bytes, long millis) throws IOException {
+        replace(hold.withLimits(bytes, millis));
+    }
+
+    private void replace(Hold next) throws IOException {
+        if (!isNamed() || isStillOwned()) {
+            attempted = next;
+            holds.put(next);
+        }
+        hold = next;
+    }
+
+    /**
+     * Returns false if the feed was dropped: it must not come back. Throws if the file was changed
+     * in spite of the name's lock, which older releases do not take and a restore deletes.
+     */
+    private boolean isStillOwned() throws IOException {
+        Hold stored;
+        try {
+            stored = holds.read(hold.name());
+        } catch (LogKVException.Corruption e) {
+            return true; // rewriting it repairs it
+        }
+        if (stored == null) {
+            return false;
+        }
+        if (!stored.equals(hold) && !stored.equals(attempted)) {
+            throw FeedLosses.because(
+                    "another consumer has moved this feed, or the store's files were replaced",
+                    hold.from().nextSequence());
+        }
+        hold = stored;
+        return true;
+    }
+
+    /** Deletes the hold of a feed without a name. That of a named feed stays. */
+    public void end() throws IOException {
+        if (!isNamed()) {
+            holds.drop(hold.name());
+        }
+    }
+}

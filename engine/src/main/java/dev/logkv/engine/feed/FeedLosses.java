@@ -1,0 +1,46 @@
+package dev.logkv.engine.feed;
+
+import dev.logkv.FeedLost;
+import dev.logkv.engine.log.LogGap;
+import dev.logkv.engine.log.LogPosition;
+import org.jspecify.annotations.Nullable;
+
+/** Creates each {@link FeedLost}, with its cause and the remedy. */
+public final class FeedLosses {
+
+    private static final String REMEDY = ": begin again with a snapshot";
+
+    private FeedLosses() {}
+
+    /** Explains a gap in the log. */
+    public static FeedLost of(LogGap gap) {
+        long sequence = gap.wanted().nextSequence();
+        return gap.isReplaced()
+                ? because(
+                        "the store's files were deleted or replaced, as by a restore or an older"
+                                + " copy, and do not continue this feed after operation "
+                                + (sequence - 1),
+                        sequence)
+                : notKept(sequence, gap.first());
+    }
+
+    /**
+     * Reports changes that the store has deleted.
+     *
+     * @param first where the remaining log starts, or null
+     */
+    public static FeedLost notKept(long lostSequence, @Nullable LogPosition first) {
+        String cause = "the store has not kept the changes from operation " + lostSequence + " on";
+        return first == null
+                ? because(cause, lostSequence)
+                : new FeedLost(
+                        cause + ", those from " + first.nextSequence() + " on are there" + REMEDY,
+                        lostSequence,
+                        first.nextSequence());
+    }
+
+    /** Reports that no part of the log continues a feed. */
+    public static FeedLost because(String cause, long lostSequence) {
+        return new FeedLost(cause + REMEDY, lostSequence, FeedLost.NOTHING);
+    }
+}
