@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -91,12 +92,18 @@ public final class ThreadScheduler implements Scheduler {
 
     @Override
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
+        if (!future.isDone() && ForkJoinTask.inForkJoinPool()) {
+            PoolWait.isDoneWithin(future, Long.MAX_VALUE);
+        }
         // Waits on through interrupts, and sets the flag again afterwards.
         return future.isDone() ? future.join() : waitFor(future::join);
     }
 
     @Override
     public boolean await(CompletableFuture<?> future, long millis) {
+        if (!future.isDone() && ForkJoinTask.inForkJoinPool()) {
+            return PoolWait.isDoneWithin(future, millis);
+        }
         return future.isDone() || waitFor(() -> isDoneWithin(future, millis));
     }
 

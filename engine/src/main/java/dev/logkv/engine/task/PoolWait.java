@@ -1,0 +1,58 @@
+package dev.logkv.engine.task;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets a fork-join worker wait for a future without running other tasks. In {@code
+ * CompletableFuture.join} and {@code get}, a worker runs the tasks in its queue. If they use the
+ * store, they re-enter the locks that the waiting call holds, such as the write lock.
+ */
+final class PoolWait implements ForkJoinPool.ManagedBlocker {
+
+    private final CountDownLatch done = new CountDownLatch(1);
+    private final long beganNanos = System.nanoTime();
+    private final long nanos;
+
+    private PoolWait(long nanos) {
+        this.nanos = nanos;
+    }
+
+    /** Returns whether a future completes in time. Waits through interrupts, and preserves them. */
+    static boolean isDoneWithin(CompletableFuture<?> future, long millis) {
+        PoolWait wait = new PoolWait(TimeUnit.MILLISECONDS.toNanos(millis));
+        CompletableFuture<?> unused = future.whenComplete((_, _) -> wait.done.countDown());
+        try {
+            ForkJoinPool.managedBlock(wait);
+        } catch (InterruptedException | RejectedExecutionException e) {
+            wait.block(); // the pool is stopping, or cannot start a spare worker
+        }
+        return future.isDone();
+    }
+
+    @Override
+    public boolean isReleasable() {
+        return done.getCount() == 0;
+    }
+
+    @Override
+    public boolean block() {
+        boolean interrupted = false;
+        while (true) {
+            try {
+                boolean unused =
+                        done.await(nanos - (System.nanoTime() - beganNanos), TimeUnit.NANOSECONDS);
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return true;
+    }
+}
