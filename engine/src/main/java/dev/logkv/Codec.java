@@ -2,6 +2,7 @@ package dev.logkv;
 
 import dev.logkv.engine.typed.FunctionCodec;
 import dev.logkv.engine.typed.ListCodec;
+import dev.logkv.engine.typed.NamedRecordCodec;
 import dev.logkv.engine.typed.RecordCodec;
 import dev.logkv.engine.typed.Scalars;
 import java.lang.invoke.MethodHandles;
@@ -17,7 +18,7 @@ import java.util.function.Function;
  * record Person(String name, int age, List<String> emails) {}
  *
  * KeyCodec<Long> ids = KeyCodec.ofLong();
- * Codec<Person> people = Codec.ofRecord(MethodHandles.lookup(), Person.class);
+ * Codec<Person> people = Codec.ofNamedRecord(MethodHandles.lookup(), Person.class);
  *
  * store.put(ids.encode(7L), people.encode(new Person("Ada", 36, List.of())));
  * byte[] value = store.get(ids.encode(7L));
@@ -88,7 +89,8 @@ public interface Codec<T> {
      * {@code long}, {@code double}, {@code boolean} and their wrappers, {@link String}, {@code
      * byte[]}, {@link java.time.Instant}, {@link java.util.UUID}, {@link java.math.BigInteger},
      * {@link java.math.BigDecimal}, enums, records, and {@link List} and {@link java.util.Optional}
-     * of all these.
+     * of all these. Components are stored by position: for a record that may change, use {@link
+     * #ofNamedRecord(MethodHandles.Lookup, Class)}.
      *
      * @see #ofRecord(MethodHandles.Lookup, Class, Map)
      */
@@ -128,5 +130,45 @@ public interface Codec<T> {
     static <T extends Record> Codec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
         return RecordCodec.of(lookup, type, codecs);
+    }
+
+    /**
+     * Returns a codec that stores each component of a record with its name and type, so that the
+     * record can change. It supports the types of {@link #ofRecord(MethodHandles.Lookup, Class)}.
+     * Each of the two refuses the bytes of the other.
+     *
+     * <p>When a stored value is decoded, also within nested records:
+     *
+     * <ul>
+     *   <li>A moved component is found by its name.
+     *   <li>An added component is empty if it is a {@code List} or an {@code Optional}, zero or
+     *       false if it is primitive, and null otherwise.
+     *   <li>A renamed component needs {@link FormerNames}, and a removed one {@link
+     *       RemovedComponents}. Otherwise the value is refused, because storing it again would lose
+     *       data. So is a value with a component that a newer program has added.
+     *   <li>A component of another type is refused. {@code int}, {@code Integer} and {@code
+     *       Optional<Integer>} count as one type, and so on, but a primitive refuses a stored null.
+     *   <li>Records are matched by their components and enums by their constants, so their classes
+     *       can be renamed. An unknown constant is refused.
+     * </ul>
+     *
+     * @throws IllegalArgumentException if there is no codec for a component, if the lookup cannot
+     *     use a record, or if a record declares a name twice
+     */
+    static <T extends Record> Codec<T> ofNamedRecord(MethodHandles.Lookup lookup, Class<T> type) {
+        return ofNamedRecord(lookup, type, Map.of());
+    }
+
+    /**
+     * Returns a codec like {@link #ofNamedRecord(MethodHandles.Lookup, Class)}, with codecs for
+     * further types.
+     *
+     * @param codecs what to use for a type wherever it occurs. Such a type is identified by the
+     *     simple names of its class and type arguments. Its codec must keep reading the bytes that
+     *     it once wrote
+     */
+    static <T extends Record> Codec<T> ofNamedRecord(
+            MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
+        return NamedRecordCodec.of(lookup, type, codecs);
     }
 }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -171,5 +172,63 @@ class CodecFormatTest {
         assertForm(lists, List.of(), "");
         assertForm(lists, Arrays.asList("a", null, ""), "02 61 00 01");
         assertForm(lists, List.of("b".repeat(127)), "8001" + "62".repeat(127));
+    }
+
+    @Test
+    void namedRecord_hasItsComponentsSortedByName() {
+        assertForm(
+                Codec.ofNamedRecord(MethodHandles.lookup(), Item.class),
+                new Item("a", 5),
+                "FF0102 06636F756E74 0249 0580000005 056E616D65 0253 0261");
+    }
+
+    @Test
+    void namedRecord_everyType_hasItsTag() {
+        record Empty() {}
+        record All(
+                int a,
+                Long b,
+                double c,
+                boolean d,
+                Optional<String> e,
+                byte[] f,
+                Instant g,
+                UUID h,
+                BigInteger i,
+                BigDecimal j,
+                DayOfWeek k,
+                List<Empty> l,
+                Map<String, ?> m) {}
+        Codec<Map<?, ?>> maps = Codec.of(_ -> new byte[] {9}, _ -> Map.of());
+        assertForm(
+                Codec.ofNamedRecord(MethodHandles.lookup(), All.class, Map.of(Map.class, maps)),
+                new All(
+                        1,
+                        2L,
+                        1.0,
+                        true,
+                        Optional.empty(),
+                        new byte[] {7},
+                        Instant.ofEpochSecond(1, 2),
+                        new UUID(0, 3),
+                        BigInteger.valueOf(128),
+                        new BigDecimal("1.5"),
+                        DayOfWeek.MONDAY,
+                        List.of(new Empty()),
+                        Map.of()),
+                "FF010D"
+                        + " 0261 0249 0580000001"
+                        + " 0262 024A 098000000000000002"
+                        + " 0263 0244 09BFF0000000000000"
+                        + " 0264 025A 0201"
+                        + " 0265 0253 00"
+                        + " 0266 0242 0207"
+                        + " 0267 0254 0D800000000000000100000002"
+                        + " 0268 0255 1100000000000000000000000000000003"
+                        + " 0269 024E 07800000020080"
+                        + " 026A 024D 04312E35"
+                        + " 026B 0245 074D4F4E444159"
+                        + " 026C 035B52 0504FF0100"
+                        + " 026D 0F3A4D61703C537472696E672C3F3E 0209");
     }
 }

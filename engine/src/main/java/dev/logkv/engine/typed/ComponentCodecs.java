@@ -4,21 +4,35 @@ import dev.logkv.Codec;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds the codecs of the components of a record, and of the records in it, by their types. */
 final class ComponentCodecs {
 
+    /** Makes the codec of a nested record. */
+    interface RecordFactory {
+        Codec<?> of(
+                MethodHandles.Lookup lookup, Class<? extends Record> type, ComponentCodecs codecs);
+    }
+
     private final MethodHandles.Lookup lookup;
+    private final RecordFactory records;
+    private final Set<Class<?>> givenTypes = new HashSet<>();
 
     /** Those that were given, and those of the records that were found so far. */
     private final Map<Class<?>, Codec<?>> known = new HashMap<>();
 
-    ComponentCodecs(MethodHandles.Lookup lookup, Map<Class<?>, Codec<?>> given) {
+    ComponentCodecs(
+            MethodHandles.Lookup lookup, Map<Class<?>, Codec<?>> given, RecordFactory records) {
         this.lookup = lookup;
+        this.records = records;
+        given.keySet().forEach(type -> givenTypes.add(Types.rawWrapper(type)));
         known.put(BigDecimal.class, Scalars.BIG_DECIMAL);
         given.forEach((type, codec) -> known.put(Types.rawWrapper(type), codec));
     }
@@ -28,7 +42,25 @@ final class ComponentCodecs {
         known.putIfAbsent(type, codec);
     }
 
-    Frame frame(Type type) {
+    /** Returns whether the caller has given a codec for a class. */
+    boolean isGiven(Class<?> type) {
+        return givenTypes.contains(type);
+    }
+
+    /** Returns a frame for each component of a record. */
+    List<Frame> frames(RecordShape<?> shape) {
+        var found = new ArrayList<Frame>();
+        for (int i = 0; i < shape.components().size(); i++) {
+            try {
+                found.add(frame(shape.components().get(i).type()));
+            } catch (IllegalArgumentException e) {
+                throw Malformed.at(shape.place(i), e);
+            }
+        }
+        return List.copyOf(found);
+    }
+
+    private Frame frame(Type type) {
         Class<?> raw = Types.rawWrapper(type);
         return raw == Optional.class && !known.containsKey(raw)
                 ? Frame.of(codec(Types.argument(type)), true)
@@ -48,7 +80,7 @@ final class ComponentCodecs {
             return new ListCodec(frame(Types.argument(type)));
         }
         if (raw.isRecord()) {
-            return RecordCodec.of(lookup, raw.asSubclass(Record.class), this);
+            return records.of(lookup, raw.asSubclass(Record.class), this);
         }
         throw new IllegalArgumentException(
                 "no codec for " + raw.getTypeName() + "; pass one for this type");

@@ -3,13 +3,9 @@ package dev.logkv.engine.typed;
 import dev.logkv.Codec;
 import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
-import java.lang.reflect.Array;
-import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,21 +21,13 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
     private RecordCodec(RecordShape<T> shape, Class<T> type, ComponentCodecs codecs) {
         this.shape = shape;
         codecs.add(type, this);
-        var found = new ArrayList<Frame>();
-        for (int i = 0; i < shape.components().size(); i++) {
-            try {
-                found.add(codecs.frame(shape.components().get(i).type()));
-            } catch (IllegalArgumentException e) {
-                throw Malformed.at(shape.place(i), e);
-            }
-        }
-        frames = List.copyOf(found);
+        frames = codecs.frames(shape);
     }
 
     /** Returns the codec of a record, whose components have the codecs given or known. */
     public static <T extends Record> Codec<T> of(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
-        return of(lookup, type, new ComponentCodecs(lookup, codecs));
+        return of(lookup, type, new ComponentCodecs(lookup, codecs, RecordCodec::of));
     }
 
     static <T extends Record> Codec<T> of(
@@ -66,6 +54,10 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
     public T decode(byte[] bytes) {
         ByteBuffer source = ByteBuffer.wrap(bytes);
         int stored = source.hasRemaining() ? source.get() & 0xff : Integer.MAX_VALUE;
+        if (stored == NamedRecordCodec.MARKER) {
+            throw Malformed.bytes(
+                    "a value of Codec.ofRecord (FF begins one of Codec.ofNamedRecord)", bytes);
+        }
         if (stored > frames.size()) {
             throw Malformed.bytes(
                     "a " + shape.typeName() + " with at most " + frames.size() + " components",
@@ -77,7 +69,7 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
                 parts[i] =
                         i < stored
                                 ? frames.get(i).read(source)
-                                : missing(shape.components().get(i).type());
+                                : Types.missing(shape.components().get(i).type());
             } catch (IllegalArgumentException e) {
                 throw Malformed.at(shape.place(i), e);
             }
@@ -86,14 +78,5 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
             throw Malformed.bytes("nothing after " + stored + " components", bytes);
         }
         return shape.join(parts);
-    }
-
-    /** Returns what a component is in a value that is older than the component. */
-    private static @Nullable Object missing(Type type) {
-        if (type instanceof Class<?> plain) {
-            return plain.isPrimitive() ? Array.get(Array.newInstance(plain, 1), 0) : null;
-        }
-        Class<?> raw = Types.rawWrapper(type);
-        return raw == List.class ? List.of() : raw == Optional.class ? Optional.empty() : null;
     }
 }

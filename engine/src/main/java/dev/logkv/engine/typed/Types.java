@@ -2,8 +2,12 @@ package dev.logkv.engine.typed;
 
 import dev.logkv.Codec;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Types that only the running program knows: those of components and of the parts of keys. */
 final class Types {
@@ -44,5 +48,14 @@ final class Types {
         } catch (ClassCastException e) {
             throw new IllegalArgumentException("value of a wrong type: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns what a component is in a value that is older than the component. */
+    static @Nullable Object missing(Type type) {
+        if (type instanceof Class<?> plain) {
+            return plain.isPrimitive() ? Array.get(Array.newInstance(plain, 1), 0) : null;
+        }
+        Class<?> raw = rawWrapper(type);
+        return raw == List.class ? List.of() : raw == Optional.class ? Optional.empty() : null;
     }
 }

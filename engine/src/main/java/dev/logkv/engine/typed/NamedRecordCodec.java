@@ -1,0 +1,196 @@
+package dev.logkv.engine.typed;
+
+import dev.logkv.Codec;
+import dev.logkv.FormerNames;
+import dev.logkv.RemovedComponents;
+import java.io.ByteArrayOutputStream;
+import java.lang.invoke.MethodHandles;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records as values whose components are identified by name and type. A header is followed by three
+ * {@link Frame frames} for each component: name, {@linkplain TypeTags type tag} and value.
+ * Components are sorted by name, so moving one does not change the bytes. See
+ * docs/format/codecs.md.
+ */
+public final class NamedRecordCodec<T extends Record> implements Codec<T> {
+
+    /** On disk. {@link RecordCodec} begins with a number of components, which is at most 254. */
+    static final int MARKER = 0xff;
+
+    /** On disk: never renumber. */
+    private static final int VERSION = 1;
+
+    /** Marker, version and number of components. */
+    private static final int HEADER_BYTES = 3;
+
+    /** In place of the index of a component. */
+    private static final int REMOVED = -1;
+
+    private static final Frame TEXT = Frame.of(Scalars.STRING, false);
+    private static final Frame SKIPPED = Frame.of(Scalars.BYTES, false);
+
+    private final RecordShape<T> shape;
+    private final List<Frame> frames;
+    private final List<String> tags;
+
+    /** The indexes of the components, sorted by name. */
+    private final List<Integer> order;
+
+    /** The index of the component for each present, former and removed name. */
+    private final Map<String, Integer> indexes = new HashMap<>();
+
+    private NamedRecordCodec(MethodHandles.Lookup lookup, Class<T> type, ComponentCodecs codecs) {
+        shape = RecordShape.of(lookup, type);
+        codecs.add(type, this); // before the frames, because a record may contain itself
+        frames = codecs.frames(shape);
+        tags = shape.components().stream().map(each -> TypeTags.of(each.type(), codecs)).toList();
+        order =
+                IntStream.range(0, frames.size())
+                        .boxed()
+                        .sorted(Comparator.comparing(this::name))
+                        .toList();
+        declareNames(type);
+    }
+
+    /** Returns the codec of a record, whose components have the codecs given or known. */
+    public static <T extends Record> Codec<T> of(
+            MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
+        return new NamedRecordCodec<>(
+                lookup, type, new ComponentCodecs(lookup, codecs, NamedRecordCodec::new));
+    }
+
+    private void declareNames(Class<T> type) {
+        var components = type.getRecordComponents();
+        for (int i = 0; i < components.length; i++) {
+            declare(i, name(i));
+            FormerNames former = components[i].getAnnotation(FormerNames.class);
+            if (former != null) {
+                declare(i, former.value());
+            }
+        }
+        RemovedComponents removed = type.getAnnotation(RemovedComponents.class);
+        if (removed != null) {
+            declare(REMOVED, removed.value());
+        }
+    }
+
+    private void declare(int index, String... names) {
+        for (String name : names) {
+            if (indexes.put(name, index) != null) {
+                throw new IllegalArgumentException(
+                        shape.typeName()
+                                + " declares the name '"
+                                + name
+                                + "' twice: a former or removed name cannot be reused");
+            }
+        }
+    }
+
+    private String name(int index) {
+        return shape.components().get(index).name();
+    }
+
+    @Override
+    public byte[] encode(T value) {
+        @Nullable Object[] parts = shape.split(value);
+        var target = new ByteArrayOutputStream();
+        target.write(MARKER);
+        target.write(VERSION);
+        target.write(parts.length);
+        for (int index : order) {
+            TEXT.write(name(index), target);
+            TEXT.write(tags.get(index), target);
+            try {
+                frames.get(index).write(parts[index], target);
+            } catch (IllegalArgumentException e) {
+                throw Malformed.at(shape.place(index), e);
+            }
+        }
+        return target.toByteArray();
+    }
+
+    @Override
+    public T decode(byte[] bytes) {
+        ByteBuffer source = ByteBuffer.wrap(bytes);
+        int count = readHeader(source);
+        var parts = new @Nullable Object[frames.size()];
+        boolean[] isStored = new boolean[parts.length];
+        for (int i = 0; i < count; i++) {
+            int index = indexOf(readText(source));
+            String tag = readText(source);
+            if (index == REMOVED) {
+                SKIPPED.read(source);
+            } else if (isStored[index]) {
+                throw Malformed.bytes(shape.place(index) + " once, under one of its names", bytes);
+            } else {
+                isStored[index] = true;
+                parts[index] = readComponent(index, tag, source);
+            }
+        }
+        if (source.hasRemaining()) {
+            throw Malformed.bytes("nothing after " + count + " components", bytes);
+        }
+        for (int i = 0; i < parts.length; i++) {
+            if (!isStored[i]) {
+                parts[i] = Types.missing(shape.components().get(i).type());
+            }
+        }
+        return shape.join(parts);
+    }
+
+    /** Returns the number of stored components. */
+    private static int readHeader(ByteBuffer source) {
+        if (source.remaining() < HEADER_BYTES || (source.get() & 0xff) != MARKER) {
+            throw Malformed.bytes(
+                    "a value of Codec.ofNamedRecord (read one of Codec.ofRecord with that codec)",
+                    source);
+        }
+        if (source.get() != VERSION) {
+            throw Malformed.bytes("a named record of format version " + VERSION, source);
+        }
+        return source.get() & 0xff;
+    }
+
+    private static String readText(ByteBuffer source) {
+        if (TEXT.read(source) instanceof String text) {
+            return text;
+        }
+        throw Malformed.bytes("a name or a type before " + source.position(), source);
+    }
+
+    private int indexOf(String name) {
+        Integer index = indexes.get(name);
+        if (index == null) {
+            throw new IllegalArgumentException(
+                    "the stored value has a component '"
+                            + name
+                            + "' that "
+                            + shape.typeName()
+                            + " lacks: add it, or declare it in @FormerNames or @RemovedComponents");
+        }
+        return index;
+    }
+
+    private @Nullable Object readComponent(int index, String tag, ByteBuffer source) {
+        try {
+            if (!tag.equals(tags.get(index))) {
+                throw new IllegalArgumentException(
+                        "stored as "
+                                + TypeTags.describe(tag)
+                                + ", declared as "
+                                + TypeTags.describe(tags.get(index))
+                                + "; keep its type, and add a component for the new one");
+            }
+            return frames.get(index).read(source);
+        } catch (IllegalArgumentException e) {
+            throw Malformed.at(shape.place(index), e);
+        }
+    }
+}

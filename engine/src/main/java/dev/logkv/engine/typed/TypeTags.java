@@ -1,0 +1,86 @@
+package dev.logkv.engine.typed;
+
+import static java.util.Objects.requireNonNull;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The tags by which {@link NamedRecordCodec} identifies types. On disk: never change one. */
+final class TypeTags {
+
+    private static final String LIST = "[";
+    private static final String GIVEN = ":";
+    private static final Map<Class<?>, String> TAGS =
+            Map.ofEntries(
+                    Map.entry(Integer.class, "I"),
+                    Map.entry(Long.class, "J"),
+                    Map.entry(Double.class, "D"),
+                    Map.entry(Boolean.class, "Z"),
+                    Map.entry(String.class, "S"),
+                    Map.entry(byte[].class, "B"),
+                    Map.entry(Instant.class, "T"),
+                    Map.entry(UUID.class, "U"),
+                    Map.entry(BigInteger.class, "N"),
+                    Map.entry(BigDecimal.class, "M"),
+                    Map.entry(Enum.class, "E"),
+                    Map.entry(Record.class, "R"));
+
+    private TypeTags() {}
+
+    /** Returns the tag of a type that has a codec. */
+    static String of(Type type, ComponentCodecs codecs) {
+        Class<?> raw = Types.rawWrapper(type);
+        if (codecs.isGiven(raw)) {
+            return GIVEN + simpleName(type);
+        }
+        if (raw == Optional.class) {
+            return of(Types.argument(type), codecs);
+        }
+        if (raw == List.class) {
+            return LIST + of(Types.argument(type), codecs);
+        }
+        return requireNonNull(TAGS.get(raw.isEnum() || raw.isRecord() ? raw.getSuperclass() : raw));
+    }
+
+    private static String simpleName(Type type) {
+        return switch (type) {
+            case Class<?> plain -> Types.rawWrapper(plain).getSimpleName();
+            case ParameterizedType generic ->
+                    simpleName(generic.getRawType())
+                            + Stream.of(generic.getActualTypeArguments())
+                                    .map(TypeTags::simpleName)
+                                    .collect(Collectors.joining(",", "<", ">"));
+            default -> "?";
+        };
+    }
+
+    /** Returns a tag as words for a message. It may be one that is unknown. */
+    static String describe(String tag) {
+        int depth = 0;
+        while (tag.startsWith(LIST, depth)) {
+            depth++;
+        }
+        return "List<".repeat(depth) + describeElement(tag.substring(depth)) + ">".repeat(depth);
+    }
+
+    private static String describeElement(String tag) {
+        if (tag.startsWith(GIVEN)) {
+            return tag.substring(GIVEN.length()) + " with a custom codec";
+        }
+        for (Map.Entry<Class<?>, String> known : TAGS.entrySet()) {
+            if (known.getValue().equals(tag)) {
+                return known.getKey().getSimpleName();
+            }
+        }
+        return "the unknown type '" + tag + "'";
+    }
+}
