@@ -8,7 +8,9 @@ import java.time.Instant;
  * they were added, so the last one on a key wins.
  *
  * <p>A batch is filled by the lambda given to {@link LogKV#write}. It is valid only inside that
- * lambda and must be used by one thread. Arrays are copied as they are added.
+ * lambda: afterwards, adding an operation throws {@link IllegalStateException}. It is thread-safe,
+ * so the lambda may fill it from several threads if it waits for them. Arrays are copied as they
+ * are added. An operation that throws is not added, and the batch remains usable.
  *
  * <p>Methods without a bucket work on the default bucket. Every method that adds an operation
  * throws {@link IllegalArgumentException} if a key or value exceeds the limits of {@link LogKV}, if

@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import dev.logkv.engine.typed.BucketMap;
+import dev.logkv.engine.typed.BucketSource;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,7 +136,8 @@ public interface Bucket {
 
     /**
      * Replaces a value if it is the expected one. Atomic: of several threads that expect the same
-     * value, one succeeds. The new value does not expire.
+     * value, one succeeds. The new value does not expire, even if the old one did: pass an {@link
+     * Expiry} to change that.
      *
      * <p>To wait for other threads is not needed: read the value, compute the next one, and begin
      * again if this returns false.
@@ -155,6 +157,28 @@ public interface Bucket {
     }
 
     /**
+     * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, and sets or keeps its
+     * expiry in the same step. With equal values, this renews a lease only for its holder.
+     */
+    default boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Expiry expiry) {
+        throw new UnsupportedOperationException("compareAndSet with an expiry");
+    }
+
+    /**
+     * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[], Expiry)}, with the given
+     * durability.
+     */
+    default boolean compareAndSet(
+            byte[] key,
+            byte @Nullable [] expected,
+            byte @Nullable [] next,
+            Expiry expiry,
+            Durability durability) {
+        throw new UnsupportedOperationException("compareAndSet with an expiry");
+    }
+
+    /**
      * Stores a value if the key is absent or expired. Atomic.
      *
      * @return null if the value was stored, else the value that is there
@@ -169,9 +193,26 @@ public interface Bucket {
     }
 
     /**
+     * Stores a value like {@link #putIfAbsent(byte[], byte[])}, and sets its expiry in the same
+     * step. An existing value keeps its own expiry.
+     */
+    default byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Expiry expiry) {
+        throw new UnsupportedOperationException("putIfAbsent with an expiry");
+    }
+
+    /**
+     * Stores a value like {@link #putIfAbsent(byte[], byte[], Expiry)}, with the given durability.
+     */
+    default byte @Nullable [] putIfAbsent(
+            byte[] key, byte[] value, Expiry expiry, Durability durability) {
+        throw new UnsupportedOperationException("putIfAbsent with an expiry");
+    }
+
+    /**
      * Adds a number to a counter and returns the result. Atomic: no addition is lost. A counter is
      * a value of eight bytes, a long with the highest byte first, as {@link Codec#ofLong} has it;
-     * an absent or expired key counts as 0. The counter does not expire.
+     * an absent or expired key counts as 0. The counter does not expire, even if it did before:
+     * pass an {@link Expiry} to change that.
      *
      * @throws IllegalArgumentException if the value under the key does not have eight bytes
      * @throws ArithmeticException if the result does not fit a long; the counter stays as it is
@@ -186,8 +227,22 @@ public interface Bucket {
     }
 
     /**
+     * Adds a number like {@link #add(byte[], long)}, and sets or keeps the counter's expiry in the
+     * same step. {@link Expiry#keepOrAfter} counts within a fixed window.
+     */
+    default long add(byte[] key, long delta, Expiry expiry) {
+        throw new UnsupportedOperationException("add with an expiry");
+    }
+
+    /** Adds a number like {@link #add(byte[], long, Expiry)}, with the given durability. */
+    default long add(byte[] key, long delta, Expiry expiry, Durability durability) {
+        throw new UnsupportedOperationException("add with an expiry");
+    }
+
+    /**
      * Changes a value to what a function makes of it, as one step. If another thread was faster,
-     * the function is called again. It should change nothing else. The new value does not expire.
+     * the function is called again. It should change nothing else. The new value does not expire,
+     * even if the old one did: pass an {@link Expiry} to change that.
      *
      * @param function receives the value, or null if the key is absent. It returns the new value,
      *     or null to remove the key. It may not write to the store
@@ -202,6 +257,27 @@ public interface Bucket {
     default byte @Nullable [] compute(
             byte[] key, UnaryOperator<byte @Nullable []> function, Durability durability) {
         throw new UnsupportedOperationException("compute");
+    }
+
+    /**
+     * Changes a value like {@link #compute(byte[], UnaryOperator)}, and sets or keeps its expiry in
+     * the same step.
+     */
+    default byte @Nullable [] compute(
+            byte[] key, UnaryOperator<byte @Nullable []> function, Expiry expiry) {
+        throw new UnsupportedOperationException("compute with an expiry");
+    }
+
+    /**
+     * Changes a value like {@link #compute(byte[], UnaryOperator, Expiry)}, with the given
+     * durability.
+     */
+    default byte @Nullable [] compute(
+            byte[] key,
+            UnaryOperator<byte @Nullable []> function,
+            Expiry expiry,
+            Durability durability) {
+        throw new UnsupportedOperationException("compute with an expiry");
     }
 
     /**
@@ -258,7 +334,8 @@ public interface Bucket {
      * <p>A {@link ChangeFeed} returns a load in pieces. A backup cannot be restored to a moment
      * between a load and the next backup.
      *
-     * @param source puts the entries, on the calling thread. What it throws ends the load
+     * @param source puts the entries; it is called on the calling thread. What it throws ends the
+     *     load
      * @return how many entries were stored, each key counted once
      * @throws LogKVException.OutOfSpace if the device has too little free space; nothing was stored
      */
@@ -316,12 +393,23 @@ public interface Bucket {
      *
      * <p>Iterators and streams read the entries in pages and keep no cursor open. They may or may
      * not show what is written meanwhile. An iterator over entries or values removes an entry only
-     * if it still has the value that was shown.
+     * if it still has the value that was shown. An iterator is not thread-safe: once calls from two
+     * threads overlap, it throws {@link IllegalStateException}.
+     *
+     * <p>A method that changes one key and fails to decode its entry has changed nothing. To remove
+     * such an entry, use {@link #delete(byte[])}. Inside a transaction, use {@link
+     * Transaction#asMap}.
      *
      * @param keys the codec of the keys, which decides their order
      * @param values the codec of the values
      */
     default <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values) {
-        return new BucketMap<>(this, keys, values);
+        return asMap(keys, values, Expiry.never());
+    }
+
+    /** Returns a map like {@link #asMap(KeyCodec, Codec)} whose writes set or keep an expiry. */
+    default <K, V> ConcurrentNavigableMap<K, V> asMap(
+            KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
+        return new BucketMap<>(new BucketSource(this, expiry), keys, values);
     }
 }

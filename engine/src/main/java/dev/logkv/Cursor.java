@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
  * A position in the entries of a {@link Range}. It visits each key once and shows the entries as
  * they were when the scan began.
  *
- * <p>A new cursor stands before the first entry. Only one thread at a time may use it. It must be
- * closed. Every method but {@link #close} throws {@link IllegalStateException} after the cursor or
- * the store was closed. The methods that return a key or a value also throw it if the last call of
- * {@link #next} did not return true.
+ * <p>A new cursor stands before the first entry. It is not thread-safe, but may be handed from
+ * thread to thread, and closed by any. Once {@link #next} overlaps with a call on another thread,
+ * the cursor throws {@link IllegalStateException}. It must be closed. Every method but {@link
+ * #close} throws {@link IllegalStateException} after the cursor or the store was closed. The
+ * methods that return a key or a value also throw it if the last call of {@link #next} did not
+ * return true.
  *
  * <p>{@link #key} and {@link #value} return copies, which can be used without limits. {@link
  * #keySegment} and {@link #valueSegment} return memory that may belong to a mapped file, and a
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Every method that reads throws {@link LogKVException.Io} if the device fails. After {@link
- * #next} has thrown it, the cursor cannot move any more; open a new one.
+ * #next} has thrown anything, the cursor cannot move any more; open a new one.
  */
 public interface Cursor extends AutoCloseable {
 

@@ -3,7 +3,15 @@ package dev.logkv;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the entries of a {@linkplain Bucket#load bulk load}. For one thread. */
+/**
+ * Takes the entries of a {@linkplain Bucket#load bulk load}.
+ *
+ * <p>Thread-safe, although one thread that puts keys in order is fastest. The source must wait for
+ * its threads: once it has returned, {@code put} throws {@link IllegalStateException}.
+ *
+ * <p>A put with an invalid argument adds nothing. Any other failure of a put fails the whole load,
+ * even if the source catches it.
+ */
 public interface Load {
 
     /**

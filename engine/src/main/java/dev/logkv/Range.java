@@ -37,7 +37,8 @@ public final class Range {
 
     /** Returns the range of all keys that begin with a prefix. An empty prefix means all keys. */
     public static Range prefix(byte[] prefix) {
-        return new Range(prefix.clone(), successor(prefix), false, Long.MAX_VALUE);
+        byte[] copy = prefix.clone();
+        return new Range(copy, successor(copy), false, Long.MAX_VALUE);
     }
 
     /**

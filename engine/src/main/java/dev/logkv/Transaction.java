@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,15 @@ import org.jspecify.annotations.Nullable;
  * {@link LogKV#begin} leaves both to the caller. Such a transaction must be closed. Until then data
  * that is overwritten or deleted keeps its space on the device.
  *
- * <p>A transaction is for one thread at a time. Its writes have the limits of a {@link Batch}: they
- * are in memory until it commits. Cursors and values that were read without a copy end with it.
+ * <p>Only reads through the transaction, its cursors and its {@linkplain #asMap maps} are checked.
+ * The first time that the thread of a {@link Body} reads the store in another way, a warning that
+ * names the call goes to the {@link System.Logger} {@code dev.logkv}. Reads of a {@link Snapshot}
+ * taken before the body cause no warning.
+ *
+ * <p>A transaction is thread-safe, but threads that share one are not isolated from each other, and
+ * its cursors are not thread-safe. A write that races with the commit is either part of it or
+ * throws {@link IllegalStateException}. Its writes have the limits of a {@link Batch}: they are in
+ * memory until it commits. Cursors and values that were read without a copy end with it.
  */
 public interface Transaction extends Batch, AutoCloseable {
 
@@ -52,6 +60,16 @@ public interface Transaction extends Batch, AutoCloseable {
     /** Returns a copy of a value, or null if the key is absent. */
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
+    /** Returns an entry of the default bucket with its expiry, or null if the key is absent. */
+    default @Nullable Entry entry(byte[] key) {
+        throw new UnsupportedOperationException("entry");
+    }
+
+    /** Returns an entry with its expiry, or null if the key is absent. */
+    default @Nullable Entry entry(Bucket bucket, byte[] key) {
+        throw new UnsupportedOperationException("entry");
+    }
+
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);
 
@@ -68,6 +86,39 @@ public interface Transaction extends Batch, AutoCloseable {
      * has moved.
      */
     Cursor scan(Bucket bucket, Range range);
+
+    /**
+     * Returns a bucket as a map like {@link Bucket#asMap(KeyCodec, Codec)} that reads and writes
+     * through this transaction. It throws {@link IllegalStateException} once the transaction has
+     * ended.
+     *
+     * <pre>{@code
+     * db.transact(transaction -> {
+     *     var balances = transaction.asMap(accounts, KeyCodec.ofString(), Codec.ofLong());
+     *     balances.merge("ada", -5L, Long::sum);
+     *     return balances.merge("bob", 5L, Long::sum);
+     * });
+     * }</pre>
+     *
+     * <p>An iterator seeks each entry when it is asked for it, so it shows the transaction's writes
+     * up to then; {@link #scan(Bucket, Range)} is faster over long ranges. {@code put} and {@code
+     * remove} read the old value and {@code size()} reads the whole range, so they can conflict.
+     * While a function passed to {@code compute} or {@code merge} runs, other threads that use this
+     * transaction wait.
+     */
+    default <K, V> ConcurrentNavigableMap<K, V> asMap(
+            Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
+        return asMap(bucket, keys, values, Expiry.never());
+    }
+
+    /**
+     * Returns a map like {@link #asMap(Bucket, KeyCodec, Codec)} whose writes set or keep an
+     * expiry.
+     */
+    default <K, V> ConcurrentNavigableMap<K, V> asMap(
+            Bucket bucket, KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
+        throw new UnsupportedOperationException("asMap");
+    }
 
     @Override
     Transaction put(byte[] key, byte[] value);

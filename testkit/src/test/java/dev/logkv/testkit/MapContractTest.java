@@ -15,6 +15,7 @@ import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +27,8 @@ import junit.framework.TestCase;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Guava's tests of the contract of Java's concurrent and navigable maps, on a bucket as a map. They
@@ -40,11 +42,12 @@ class MapContractTest {
     /** How many failed tests are shown. */
     private static final int FAILURES_MAX = 5;
 
-    @Test
-    void map_ofABucket_keepsTheContractOfJavasMaps() {
+    @ParameterizedTest(name = "in a transaction: {0}")
+    @ValueSource(booleans = {false, true})
+    void map_ofABucket_keepsTheContractOfJavasMaps(boolean isInTransaction) {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock()).db();
-            ClearedBuckets buckets = new ClearedBuckets(db);
+            ClearedBuckets buckets = new ClearedBuckets(db, isInTransaction);
             List<TestCase> all = new ArrayList<>();
             addTests(suite(buckets), all);
             TestResult result = new TestResult();
@@ -52,6 +55,7 @@ class MapContractTest {
                 buckets.reuse();
                 all.get(i).run(result);
             }
+            buckets.reuse();
             System.out.printf(
                     Locale.ROOT,
                     "contract of maps: %d of %d tests\n",
@@ -98,13 +102,18 @@ class MapContractTest {
     private static final class ClearedBuckets extends TestStringSortedMapGenerator {
 
         private final LogKV db;
+        private final boolean isInTransaction;
+        private final List<Transaction> open = new ArrayList<>();
         private int used;
 
-        ClearedBuckets(LogKV db) {
+        ClearedBuckets(LogKV db, boolean isInTransaction) {
+            this.isInTransaction = isInTransaction;
             this.db = db;
         }
 
         void reuse() {
+            open.forEach(Transaction::close);
+            open.clear();
             used = 0;
         }
 
@@ -117,8 +126,17 @@ class MapContractTest {
                 }
             }
             SortedMap<String, String> map = bucket.asMap(KeyCodec.ofString(), Codec.ofString());
-            for (Map.Entry<String, String> entry : entries) {
-                map.put(entry.getKey(), entry.getValue());
+            // A transaction sees half of the entries in the store, and half as its own writes.
+            int half = entries.length / 2;
+            for (int i = 0; i < half; i++) {
+                map.put(entries[i].getKey(), entries[i].getValue());
+            }
+            if (isInTransaction) {
+                open.add(db.begin());
+                map = open.getLast().asMap(bucket, KeyCodec.ofString(), Codec.ofString());
+            }
+            for (int i = half; i < entries.length; i++) {
+                map.put(entries[i].getKey(), entries[i].getValue());
             }
             return map;
         }

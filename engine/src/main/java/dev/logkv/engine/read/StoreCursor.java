@@ -1,7 +1,6 @@
 package dev.logkv.engine.read;
 
 import dev.logkv.Cursor;
-import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.EntryCursor;
@@ -10,6 +9,7 @@ import dev.logkv.engine.entry.Passed;
 import dev.logkv.engine.log.ValueSegments;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Recorded;
+import dev.logkv.engine.task.OverlapGuard;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.time.Instant;
@@ -39,6 +39,7 @@ public final class StoreCursor implements Cursor {
     private final Health health;
     private final Measures measures;
     private final Runnable release;
+    private final OverlapGuard guard = new OverlapGuard(KIND);
 
     /** The entry that this cursor is at, or the key that was decided last. */
     private final Operation current = new Operation();
@@ -57,13 +58,17 @@ public final class StoreCursor implements Cursor {
     private boolean started;
     private boolean atEntry;
     private boolean entriesEnded;
-    private boolean closed;
+    private volatile boolean closed;
+    private boolean released;
+
+    /** Whether the caller has a slice of the current entry. */
+    private boolean isLent;
 
     /**
-     * Why the device could not serve a move. The sources may stand anywhere since, so that a later
-     * move could leave out entries.
+     * Why a move has failed. The sources may stand anywhere since, so that a later move could leave
+     * out entries.
      */
-    private @Nullable RuntimeException failure;
+    private @Nullable Throwable failure;
 
     /**
      * @param passed shared with what leaves out deleted ranges
@@ -102,7 +107,15 @@ public final class StoreCursor implements Cursor {
 
     @Override
     public boolean next() {
-        return --toMeasured > 0 ? move() : moveMeasured();
+        int stamp = guard.beginChange();
+        try {
+            return --toMeasured > 0 ? move() : moveMeasured();
+        } finally {
+            guard.endChange(stamp);
+            if (closed) {
+                close();
+            }
+        }
     }
 
     private boolean moveMeasured() {
@@ -126,15 +139,18 @@ public final class StoreCursor implements Cursor {
         checkOpen();
         atEntry = false;
         if (failure != null) {
-            throw failure;
+            throw health.explain(failure);
         }
         try {
+            checkLent();
             boolean found = left > 0 && (reversed ? nextReversed() : nextForward());
             MappedReads.settle();
+            values.checkNotRecycled();
             atEntry = found;
         } catch (RuntimeException | Error e) {
-            RuntimeException explained = health.explain(e);
-            failure = explained instanceof LogKVException.Io ? explained : null;
+            failure = e; // explain rethrows most errors
+            RuntimeException explained = explain(e);
+            failure = explained;
             throw explained;
         } finally {
             Reference.reachabilityFence(this); // or it could be found forgotten while it moves
@@ -181,29 +197,33 @@ public final class StoreCursor implements Cursor {
 
     @Override
     public byte[] key() {
-        Operation entry = entry();
+        int stamp = guard.beginRead();
         try {
+            Operation entry = entry();
             byte[] key = Bytes.copy(entry.bytes(), entry.keyOffset(), entry.keyBytes());
             MappedReads.settle();
+            values.checkNotRecycled();
             return key;
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw explain(e);
         } finally {
-            Reference.reachabilityFence(this);
+            endRead(stamp);
         }
     }
 
     @Override
     public byte[] value() {
-        Operation entry = entry();
+        int stamp = guard.beginRead();
         try {
+            Operation entry = entry();
             byte[] value = values.copyOfValue(entry, false);
             MappedReads.settle();
+            values.checkNotRecycled();
             return value;
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw explain(e);
         } finally {
-            Reference.reachabilityFence(this);
+            endRead(stamp);
         }
     }
 
@@ -219,26 +239,46 @@ public final class StoreCursor implements Cursor {
 
     @Override
     public MemorySegment keySegment() {
-        Operation entry = entry();
+        int stamp = guard.beginRead();
         try {
-            return MappedReads.touched(entry.bytes(), entry.keyOffset(), entry.keyBytes());
+            Operation entry = entry();
+            return lend(MappedReads.touched(entry.bytes(), entry.keyOffset(), entry.keyBytes()));
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw explain(e);
         } finally {
-            Reference.reachabilityFence(this);
+            endRead(stamp);
         }
     }
 
     @Override
     public MemorySegment valueSegment() {
-        Operation entry = entry();
+        int stamp = guard.beginRead();
         try {
-            return values.value(entry, false);
+            Operation entry = entry();
+            return lend(values.value(entry, false));
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw explain(e);
         } finally {
-            Reference.reachabilityFence(this);
+            endRead(stamp);
         }
+    }
+
+    private MemorySegment lend(MemorySegment slice) {
+        values.checkNotRecycled();
+        isLent = true;
+        return slice;
+    }
+
+    /** In a read-only store, the writer can overwrite a slice while the caller uses it. */
+    private void checkLent() {
+        if (isLent) {
+            isLent = false;
+            values.checkNotRecycled(current);
+        }
+    }
+
+    private RuntimeException explain(Throwable thrown) {
+        return health.explain(closed ? thrown : values.causeOf(thrown));
     }
 
     /** Returns how much this has stepped over that was deleted or has expired. */
@@ -248,7 +288,12 @@ public final class StoreCursor implements Cursor {
 
     /** Returns when the entry expires, or {@link Operation#NEVER}. */
     public long expiryMillis() {
-        return entry().expiryMillis();
+        int stamp = guard.beginRead();
+        try {
+            return entry().expiryMillis();
+        } finally {
+            endRead(stamp);
+        }
     }
 
     private Operation entry() {
@@ -259,6 +304,16 @@ public final class StoreCursor implements Cursor {
         return current;
     }
 
+    /** Discards the outcome of a read during which another thread moved or closed this cursor. */
+    private void endRead(int stamp) {
+        try {
+            guard.endRead(stamp);
+            checkNotClosed();
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
     /** Returns what a cursor throws that is asked for an entry where there is none. */
     public static IllegalStateException notAtEntry() {
         return new IllegalStateException(
@@ -266,18 +321,29 @@ public final class StoreCursor implements Cursor {
     }
 
     private void checkOpen() {
+        checkNotClosed();
+        health.checkOpen();
+    }
+
+    private void checkNotClosed() {
         if (closed) {
             throw new IllegalStateException("the cursor is closed");
         }
-        health.checkOpen();
     }
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            atEntry = false;
-            release.run();
+        closed = true;
+        // A move on another thread still needs the files, and calls this again when it ends.
+        if (!released && !guard.isChanging()) {
+            released = true;
+            try {
+                if (!health.isClosed()) {
+                    checkLent();
+                }
+            } finally {
+                release.run();
+            }
         }
     }
 }

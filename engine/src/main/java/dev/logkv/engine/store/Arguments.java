@@ -1,7 +1,9 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Expiry;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.engine.entry.Operation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,6 +83,12 @@ final class Arguments {
                             + " is too far away for a clock in milliseconds: put the value without one",
                     e);
         }
+    }
+
+    /** Returns when an updated value expires, or {@link Operation#NEVER}. */
+    static long expiryMillis(Expiry expiry, @Nullable Instant present, long nowMillis) {
+        Instant next = expiry.resolve(present, Instant.ofEpochMilli(nowMillis));
+        return next == null ? Operation.NEVER : expiryMillis(next);
     }
 
     /** Checks a range of keys to be deleted: all of them go, or none. */

@@ -19,14 +19,24 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the operations of a batch as they are added, ready for the log. For one thread. */
+/**
+ * Encodes the operations of a batch as they are added, ready for the log. Thread-safe. An operation
+ * that throws is not added.
+ */
 final class BatchBuilder implements Batch {
 
     private static final int FIRST_CAPACITY = 1 << 8;
 
+    /**
+     * Guards all mutable state. Not {@code this}, which callers may lock for their own purposes.
+     */
+    private final Object lock = new Object();
+
     private final WritePath store;
     private final @Nullable OwnWrites own;
-    private Set<StoreBucket> buckets = Set.of();
+
+    /** Copied on write. */
+    private volatile Set<StoreBucket> buckets = Set.of();
 
     /** Times to live count from the moment of their put. */
     private final InstantSource clock;
@@ -129,9 +139,12 @@ final class BatchBuilder implements Batch {
         StoreBucket own = StoreBucket.of(bucket, store);
         own.checkWritable();
         if (!buckets.contains(own)) {
-            Set<StoreBucket> more = new HashSet<>(buckets);
-            more.add(own);
-            buckets = more;
+            synchronized (lock) {
+                checkNotFinished();
+                Set<StoreBucket> more = new HashSet<>(buckets);
+                more.add(own);
+                buckets = more;
+            }
         }
         return own.id();
     }
@@ -142,30 +155,42 @@ final class BatchBuilder implements Batch {
 
     /** Adds an operation to any bucket, the catalog's own too. */
     BatchBuilder add(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
-        if (finished) {
-            throw new IllegalStateException(
-                    "the batch is used outside the lambda that it was given to");
-        }
         Arguments.checkKey(key);
         Arguments.checkValue(value);
+        synchronized (lock) {
+            checkNotFinished();
+            // The log and the transaction must see the same key, even if the caller changes it.
+            append(kind, bucket, own == null ? key : key.clone(), value, expiryMillis);
+        }
+        return this;
+    }
+
+    private void checkNotFinished() {
+        if (finished) {
+            throw new IllegalStateException(
+                    "the batch is used outside the lambda that it was given to:"
+                            + " wait there for all threads that fill it");
+        }
+    }
+
+    private void append(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
         reserve((long) Operation.HEAD_BYTES_MAX + key.length + value.length);
         int valueFrom =
                 Operation.writeHead(encoded, length, kind, bucket, key, value.length, expiryMillis);
         System.arraycopy(value, 0, encoded, valueFrom, value.length);
-        length = valueFrom + value.length;
-        count++;
         if (own != null) {
             own.add(kind, bucket, key, value, valueFrom, expiryMillis);
         } else if (bucket != lastId) {
-            lastId = bucket;
             touch(bucket);
+            lastId = bucket;
         }
         if (!OperationKind.isDeletion(kind)) {
             spaceKind = OperationKind.PUT;
         } else if (kind == OperationKind.DELETE_RANGE && spaceKind == OperationKind.DELETE) {
             spaceKind = kind;
         }
-        return this;
+        length = valueFrom + value.length;
+        count++;
     }
 
     private void touch(int bucket) {
@@ -178,12 +203,16 @@ final class BatchBuilder implements Batch {
 
     /** Returns the bytes of a value that was added. They are only to be read. */
     MemorySegment value(int from, int bytes) {
-        return MemorySegment.ofArray(encoded).asSlice(from, bytes).asReadOnly();
+        synchronized (lock) {
+            return MemorySegment.ofArray(encoded).asSlice(from, bytes).asReadOnly();
+        }
     }
 
     /** Returns a copy of a value that was added. */
     byte[] copyOfValue(int from, int bytes) {
-        return Arrays.copyOfRange(encoded, from, from + bytes);
+        synchronized (lock) {
+            return Arrays.copyOfRange(encoded, from, from + bytes);
+        }
     }
 
     private void reserve(long more) {
@@ -204,7 +233,9 @@ final class BatchBuilder implements Batch {
 
     @Override
     public int count() {
-        return count;
+        synchronized (lock) {
+            return count;
+        }
     }
 
     private void checkBuckets() {
@@ -215,7 +246,9 @@ final class BatchBuilder implements Batch {
 
     /** Ends the batch and returns it as what goes into the log. */
     Mutation.Several finish() {
-        finished = true;
-        return new Mutation.Several(encoded, length, count, spaceKind, ids, this::checkBuckets);
+        synchronized (lock) {
+            finished = true;
+            return new Mutation.Several(encoded, length, count, spaceKind, ids, this::checkBuckets);
+        }
     }
 }

@@ -50,10 +50,10 @@ final class OwnWrites {
     /** The greatest number that an open cursor was given, or 0. */
     private int shown;
 
-    /** Adds an operation as the batch has it. The arrays are copied if they are kept. */
+    /** Adds an operation as the batch has it. The key is retained and must not change. */
     void add(byte kind, int bucket, byte[] key, byte[] value, int valueFrom, long expiryMillis) {
         int number = ++count;
-        BucketKey place = new BucketKey(bucket, key.clone());
+        BucketKey place = new BucketKey(bucket, key);
         if (kind == OperationKind.DELETE_RANGE) {
             BucketKey end = BucketKey.endOfDeletion(bucket, value.clone());
             deletions = deletions.with(new RangeDeletion(place, end, number));

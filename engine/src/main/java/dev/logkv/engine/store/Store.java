@@ -90,8 +90,12 @@ final class Store extends StoreBucket implements LogKV {
         checkOpen();
         parts.transacting().check();
         BatchBuilder batch = BatchBuilder.of(parts);
-        operations.accept(batch);
-        Mutation mutation = batch.finish();
+        Mutation mutation;
+        try {
+            operations.accept(batch);
+        } finally {
+            mutation = batch.finish();
+        }
         if (mutation.operations() > 0) {
             parts.groupCommit().write(mutation, durability);
         }
@@ -113,6 +117,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Transaction begin() {
         checkOpen();
+        parts.transacting().checkRead(parts.events());
         return new StoreTransaction(parts, true);
     }
 
@@ -129,6 +134,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Snapshot snapshot() {
         checkOpen();
+        parts.transacting().checkRead(parts.events());
         return new StoreSnapshot(parts);
     }
 

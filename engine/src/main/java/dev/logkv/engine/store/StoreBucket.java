@@ -1,9 +1,12 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
+import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.Entry;
+import dev.logkv.Expiry;
+import dev.logkv.KeyCodec;
 import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
@@ -12,6 +15,9 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.read.ReadPath;
+import dev.logkv.engine.task.Events;
+import dev.logkv.engine.typed.BucketMap;
+import dev.logkv.engine.typed.BucketSource;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.Mutation;
 import dev.logkv.engine.write.Take;
@@ -24,7 +30,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +47,7 @@ class StoreBucket implements Bucket {
     private final ReadPath readPath;
     private final Transacting transacting;
     private final Transactions transactions;
+    private final Events events;
     private final Loads loads;
     private final InstantSource clock;
     private final Durability durability;
@@ -57,6 +66,7 @@ class StoreBucket implements Bucket {
         this.readPath = parts.readPath();
         this.transacting = parts.transacting();
         this.transactions = new Transactions(parts);
+        this.events = parts.events();
         this.loads = parts.loads();
         this.clock = parts.environment().clock();
         this.durability = parts.options().durability();
@@ -119,6 +129,13 @@ class StoreBucket implements Bucket {
 
     private void checkExists() {
         checkExistsAt(Long.MAX_VALUE);
+    }
+
+    private void checkRead() {
+        checkExists();
+        if (transacting.isUsed) {
+            transacting.checkRead(events);
+        }
     }
 
     @Override
@@ -186,7 +203,8 @@ class StoreBucket implements Bucket {
         if (durability == Durability.BUFFERED) {
             writePath.write(kind, id, key, value, expiryMillis);
         } else {
-            groupCommit.commit(new Mutation.Single(kind, id, key, value, expiryMillis));
+            // The log and the conflict checks of the group must see the same key.
+            groupCommit.commit(new Mutation.Single(kind, id, key.clone(), value, expiryMillis));
         }
     }
 
@@ -196,7 +214,7 @@ class StoreBucket implements Bucket {
         transacting.check();
         checkWritable();
         return loads.load(
-                id, input -> source.putAll(new StoreLoad(input)), progress, this::checkWritable);
+                id, input -> StoreLoad.fill(input, source), progress, this::checkWritable);
     }
 
     @Override
@@ -207,11 +225,28 @@ class StoreBucket implements Bucket {
     @Override
     public boolean compareAndSet(
             byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Durability durability) {
+        return compareAndSet(key, expected, next, Expiry.never(), durability);
+    }
+
+    @Override
+    public boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Expiry expiry) {
+        return compareAndSet(key, expected, next, expiry, durability);
+    }
+
+    @Override
+    public boolean compareAndSet(
+            byte[] key,
+            byte @Nullable [] expected,
+            byte @Nullable [] next,
+            Expiry expiry,
+            Durability durability) {
         byte @Nullable [] wanted = copyOf(expected);
         byte @Nullable [] replacement = copyOf(next);
         boolean[] isSet = {false};
         update(
                 key,
+                expiry,
                 durability,
                 present -> {
                     isSet[0] = Arrays.equals(present, wanted);
@@ -237,9 +272,21 @@ class StoreBucket implements Bucket {
 
     @Override
     public byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Durability durability) {
+        return putIfAbsent(key, value, Expiry.never(), durability);
+    }
+
+    @Override
+    public byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Expiry expiry) {
+        return putIfAbsent(key, value, expiry, durability);
+    }
+
+    @Override
+    public byte @Nullable [] putIfAbsent(
+            byte[] key, byte[] value, Expiry expiry, Durability durability) {
         Arguments.checkValue(value);
         byte[] copy = value.clone();
-        return update(key, durability, present -> present == null ? copy : present).present();
+        return update(key, expiry, durability, present -> present == null ? copy : present)
+                .present();
     }
 
     @Override
@@ -249,9 +296,20 @@ class StoreBucket implements Bucket {
 
     @Override
     public long add(byte[] key, long delta, Durability durability) {
+        return add(key, delta, Expiry.never(), durability);
+    }
+
+    @Override
+    public long add(byte[] key, long delta, Expiry expiry) {
+        return add(key, delta, expiry, durability);
+    }
+
+    @Override
+    public long add(byte[] key, long delta, Expiry expiry, Durability durability) {
         long[] sum = {0};
         update(
                 key,
+                expiry,
                 durability,
                 present -> {
                     sum[0] = Math.addExact(Arguments.counter(present), delta);
@@ -268,19 +326,22 @@ class StoreBucket implements Bucket {
     @Override
     public byte @Nullable [] compute(
             byte[] key, UnaryOperator<byte @Nullable []> function, Durability durability) {
-        byte[] copy = key.clone();
-        return transactions.run(
-                transaction -> {
-                    byte[] present = transaction.get(this, copy);
-                    byte[] next = function.apply(present);
-                    if (next != null) {
-                        transaction.put(this, copy, next);
-                    } else if (present != null) {
-                        transaction.delete(this, copy);
-                    }
-                    return next;
-                },
-                durability);
+        return compute(key, function, Expiry.never(), durability);
+    }
+
+    @Override
+    public byte @Nullable [] compute(
+            byte[] key, UnaryOperator<byte @Nullable []> function, Expiry expiry) {
+        return compute(key, function, expiry, durability);
+    }
+
+    @Override
+    public byte @Nullable [] compute(
+            byte[] key,
+            UnaryOperator<byte @Nullable []> function,
+            Expiry expiry,
+            Durability durability) {
+        return transactions.compute(this, key.clone(), function, expiry, durability);
     }
 
     @Override
@@ -296,7 +357,28 @@ class StoreBucket implements Bucket {
         if (range.limit() == 0 || first(range) == null) {
             return null;
         }
-        Take take = new Take(readPath, this::checkWritable, id, range);
+        return take(range, _ -> true, durability);
+    }
+
+    @Override
+    public <K, V> ConcurrentNavigableMap<K, V> asMap(
+            KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
+        return new BucketMap<>(new BucketSource(this, expiry, this::removeFirst), keys, values);
+    }
+
+    /**
+     * Unlike a compare-and-set, a {@link Take} also clears the tombstones at the head of a queue.
+     */
+    private boolean removeFirst(Range range, byte[] key, byte[] value) {
+        transacting.check();
+        checkWritable();
+        Predicate<Entry> isSame =
+                first -> Arrays.equals(first.key(), key) && Arrays.equals(first.value(), value);
+        return take(range, isSame, durability) != null;
+    }
+
+    private @Nullable Entry take(Range range, Predicate<Entry> condition, Durability durability) {
+        Take take = new Take(readPath, this::checkWritable, id, range, condition);
         groupCommit.write(take, durability);
         return take.taken();
     }
@@ -307,13 +389,17 @@ class StoreBucket implements Bucket {
         return readPath.estimateCount(id, range);
     }
 
-    private Update update(byte[] key, Durability durability, Update.Rule rule) {
+    private Update update(byte[] key, Expiry expiry, Durability durability, Update.Rule rule) {
         Arguments.checkKey(key);
         transacting.check();
         checkWritable();
         // So that what the device is asked for is in memory when others wait for the lock.
         readPath.get(id, key, ReadPath.LATEST);
-        Update update = new Update(readPath, this::checkWritable, id, key, rule);
+        Update.ExpiryRule expiryRule =
+                expiry.equals(Expiry.never())
+                        ? null
+                        : present -> Arguments.expiryMillis(expiry, present, clock.millis());
+        Update update = new Update(readPath, this::checkWritable, id, key, rule, expiryRule);
         groupCommit.write(update, durability);
         return update;
     }
@@ -342,7 +428,7 @@ class StoreBucket implements Bucket {
     @Override
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
         keys.forEach(Arguments::checkKey);
-        checkExists();
+        checkRead();
         return readPath.getAll(id, keys, ReadPath.LATEST);
     }
 
@@ -351,14 +437,14 @@ class StoreBucket implements Bucket {
         if (key.length > LogKV.KEY_BYTES_MAX) {
             Arguments.checkKey(key);
         }
-        checkExists();
+        checkRead();
         return readPath.get(id, key, ReadPath.LATEST);
     }
 
     @Override
     public @Nullable Entry entry(byte[] key) {
         Arguments.checkKey(key);
-        checkExists();
+        checkRead();
         return readPath.entry(id, key);
     }
 
@@ -366,13 +452,13 @@ class StoreBucket implements Bucket {
     public <R extends @Nullable Object> @Nullable R read(
             byte[] key, Function<? super MemorySegment, ? extends R> reader) {
         Arguments.checkKey(key);
-        checkExists();
+        checkRead();
         return readPath.read(id, key, ReadPath.LATEST, reader);
     }
 
     @Override
     public Cursor scan(Range range) {
-        checkExists();
+        checkRead();
         return readPath.scan(id, range, ReadPath.LATEST);
     }
 

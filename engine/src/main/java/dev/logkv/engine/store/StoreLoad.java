@@ -6,8 +6,43 @@ import dev.logkv.engine.load.LoadInput;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the entries of a load before they are taken. */
-record StoreLoad(LoadInput input) implements Load {
+/** Checks the entries of a load and passes them to its input one at a time. Thread-safe. */
+final class StoreLoad implements Load {
+
+    /** Keys up to this length are copied without allocating. */
+    private static final int REUSED_KEY_BYTES_MAX = 512;
+
+    /**
+     * Guards all mutable state. Not {@code this}, which callers may lock for their own purposes.
+     */
+    private final Object lock = new Object();
+
+    private final LoadInput input;
+
+    /** A scratch array for each key length. */
+    private final byte[] @Nullable [] keyCopies = new byte[REUSED_KEY_BYTES_MAX + 1][];
+
+    private boolean isEnded;
+
+    /** What the input has thrown. Its buffers may have lost entries, so the load must fail. */
+    private @Nullable Throwable failure;
+
+    private StoreLoad(LoadInput input) {
+        this.input = input;
+    }
+
+    /** Runs a source. Once this returns or throws, no thread of the source touches the input. */
+    static <X extends Exception> void fill(LoadInput input, Source<X> source) throws X {
+        StoreLoad load = new StoreLoad(input);
+        try {
+            source.putAll(load);
+        } finally {
+            synchronized (load.lock) {
+                load.isEnded = true;
+            }
+        }
+        load.checkNotFailed();
+    }
 
     @Override
     public void put(byte[] key, byte[] value) {
@@ -18,6 +53,47 @@ record StoreLoad(LoadInput input) implements Load {
     public void put(byte[] key, byte[] value, @Nullable Instant expiry) {
         Arguments.checkKey(key);
         Arguments.checkValue(value);
-        input.add(key, value, expiry == null ? Operation.NEVER : Arguments.expiryMillis(expiry));
+        long expiryMillis = expiry == null ? Operation.NEVER : Arguments.expiryMillis(expiry);
+        synchronized (lock) {
+            checkUsable();
+            try {
+                input.add(copyOf(key), value, expiryMillis);
+            } catch (RuntimeException | Error e) {
+                failure = e;
+                throw e;
+            }
+        }
+    }
+
+    private void checkUsable() {
+        if (isEnded) {
+            throw new IllegalStateException(
+                    "the load is used after its source has returned:"
+                            + " wait there for all threads that fill it");
+        }
+        checkNotFailed();
+    }
+
+    private void checkNotFailed() {
+        if (failure instanceof RuntimeException e) {
+            throw e;
+        }
+        if (failure instanceof Error e) {
+            throw e;
+        }
+    }
+
+    /** The input reads a key to check its order and again to store it: both must see the same. */
+    private byte[] copyOf(byte[] key) {
+        if (key.length > REUSED_KEY_BYTES_MAX) {
+            return key.clone();
+        }
+        byte[] copy = keyCopies[key.length];
+        if (copy == null) {
+            copy = new byte[key.length];
+            keyCopies[key.length] = copy;
+        }
+        System.arraycopy(key, 0, copy, 0, key.length);
+        return copy;
     }
 }

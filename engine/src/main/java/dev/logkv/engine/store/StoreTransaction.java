@@ -1,8 +1,12 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
+import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
+import dev.logkv.Entry;
+import dev.logkv.Expiry;
+import dev.logkv.KeyCodec;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
@@ -14,13 +18,16 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.StoreCursor;
+import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.Commit;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +38,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What has expired is decided by the time at which it began. It ends as soon as a value has
  * expired that it has seen: so all that it sees, up to its commit, is true at one moment.
+ *
+ * <p>Thread-safe. After {@link #end}, only the thread that ended it changes its reads and writes,
+ * so the commit uses them without the lock.
  */
 final class StoreTransaction implements Transaction {
 
     /** As {@link Leaks} calls it. */
     static final String KIND = "transaction";
+
+    /** Receives a value and its expiry. */
+    private interface ValueReader<R extends @Nullable Object> {
+        R apply(MemorySegment value, long expiryMillis);
+    }
+
+    /** Guards all mutable state, including that of the cursors. Taken before the batch's lock. */
+    final Object lock = new Object();
 
     private final StoreParts parts;
     private final InstantSource clock;
@@ -48,10 +66,13 @@ final class StoreTransaction implements Transaction {
     /** Of a transaction that a caller has to close, or null. */
     private final Leaks.@Nullable Handle handle;
 
-    private boolean ended;
+    private volatile boolean ended;
+
+    /** Whether two threads used a cursor at once, so that the writes may rest on wrong entries. */
+    private boolean hasSharedCursor;
 
     /** Why all of it was in vain, if it was. */
-    private LogKVException.@Nullable Conflict conflict;
+    private volatile LogKVException.@Nullable Conflict conflict;
 
     /**
      * Begins a transaction.
@@ -93,48 +114,92 @@ final class StoreTransaction implements Transaction {
     }
 
     private byte @Nullable [] get(int bucket, byte[] key) {
-        OwnWrites.Write write = find(bucket, key);
-        if (write != null) {
-            return sees(write) ? copyOf(write) : null;
-        }
-        return readStored(
-                bucket, key, stored -> Bytes.copy(stored, 0, Math.toIntExact(stored.byteSize())));
+        return find(bucket, key, (value, _) -> bytesOf(value));
+    }
+
+    @Override
+    public @Nullable Entry entry(byte[] key) {
+        return entry(CatalogLayout.DEFAULT_ID, key);
+    }
+
+    @Override
+    public @Nullable Entry entry(Bucket bucket, byte[] key) {
+        return entry(idOf(bucket), key);
+    }
+
+    private @Nullable Entry entry(int bucket, byte[] key) {
+        return find(
+                bucket,
+                key,
+                (value, expiry) ->
+                        new Entry(key.clone(), bytesOf(value), StoreCursor.instantOf(expiry)));
+    }
+
+    /** Keeps this transaction's own values, which are on the heap, out of the copy of hot reads. */
+    private static byte[] bytesOf(MemorySegment value) {
+        return value.isNative()
+                ? Bytes.copy(value, 0, Math.toIntExact(value.byteSize()))
+                : value.toArray(ValueLayout.JAVA_BYTE);
     }
 
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader) {
-        int id = idOf(bucket);
-        OwnWrites.Write write = find(id, key);
-        if (write != null) {
-            return sees(write) ? reader.apply(valueOf(write)) : null;
-        }
-        return readStored(id, key, reader);
+        return find(idOf(bucket), key, (value, _) -> reader.apply(value));
     }
 
-    /** Returns this transaction's own write on a key, or null if the store has to be asked. */
-    private OwnWrites.@Nullable Write find(int bucket, byte[] key) {
-        checkOpen();
+    /** Reads a key. The reader runs without the lock, because it may wait for other threads. */
+    private <R extends @Nullable Object> @Nullable R find(
+            int bucket, byte[] key, ValueReader<R> reader) {
         Arguments.checkKey(key);
-        return writes.find(bucket, key);
+        byte[] copy = key.clone();
+        OwnWrites.Write write;
+        synchronized (lock) {
+            checkOpen();
+            write = writes.find(bucket, copy);
+            if (write == null) {
+                reads.add(new BucketKey(bucket, copy));
+                checkNotExpired();
+            } else if (!sees(write)) {
+                return null;
+            }
+        }
+        return write == null
+                ? readStored(bucket, copy, reader)
+                : reader.apply(valueOf(write), write.expiryMillis());
     }
 
+    /** Fails if this ends meanwhile: a compaction may then have dropped the version to be read. */
     private <R extends @Nullable Object> @Nullable R readStored(
-            int bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader) {
-        reads.add(new BucketKey(bucket, key.clone()));
-        checkNotExpired();
-        return beginning
-                .readPath()
-                .read(
-                        bucket,
-                        key,
-                        beginning.sequence(),
-                        beginning.millis(),
-                        reads,
-                        value -> {
-                            checkNotExpired();
-                            return reader.apply(value);
-                        });
+            int bucket, byte[] key, ValueReader<R> reader) {
+        ReadSet found = new ReadSet();
+        boolean[] isPresent = {false};
+        Function<MemorySegment, R> noting =
+                value -> {
+                    isPresent[0] = true;
+                    sees(found.expiryMillis());
+                    return reader.apply(value, found.expiryMillis());
+                };
+        R result =
+                beginning
+                        .readPath()
+                        .read(bucket, key, beginning.sequence(), beginning.millis(), found, noting);
+        if (!isPresent[0]) {
+            checkOpen();
+        }
+        return result;
+    }
+
+    @Override
+    public <K, V> ConcurrentNavigableMap<K, V> asMap(
+            Bucket bucket, KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
+        return new BucketMap<>(source(bucket, expiry), keys, values);
+    }
+
+    TransactionSource source(Bucket bucket, Expiry expiry) {
+        checkOpen();
+        return new TransactionSource(
+                this, StoreBucket.of(bucket, parts.writePath()), expiry, clock);
     }
 
     @Override
@@ -148,30 +213,33 @@ final class StoreTransaction implements Transaction {
     }
 
     private Cursor scan(int bucket, Range range) {
-        checkOpen();
-        KeyRange keys = KeyRange.of(bucket, range);
-        checkNotExpired();
-        int number = writes.show();
-        TransactionCursor cursor =
-                new TransactionCursor(
-                        this,
-                        beginning
-                                .readPath()
-                                .scan(
-                                        keys,
-                                        Long.MAX_VALUE,
-                                        beginning.sequence(),
-                                        beginning.millis(),
-                                        writes.deletions(keys, number)),
-                        writes,
-                        number,
-                        keys,
-                        range.limit());
-        cursors.add(cursor);
-        return cursor;
+        synchronized (lock) {
+            checkOpen();
+            KeyRange keys = KeyRange.of(bucket, range);
+            checkNotExpired();
+            int number = writes.show();
+            TransactionCursor cursor =
+                    new TransactionCursor(
+                            this,
+                            beginning
+                                    .readPath()
+                                    .scan(
+                                            keys,
+                                            Long.MAX_VALUE,
+                                            beginning.sequence(),
+                                            beginning.millis(),
+                                            writes.deletions(keys, number)),
+                            writes,
+                            number,
+                            keys,
+                            range.limit());
+            cursors.add(cursor);
+            return cursor;
+        }
     }
 
     void closed(TransactionCursor cursor) {
+        hasSharedCursor |= cursor.wasShared();
         cursors.remove(cursor);
         if (cursors.isEmpty()) {
             writes.hide();
@@ -196,10 +264,13 @@ final class StoreTransaction implements Transaction {
         return true;
     }
 
-    /** Takes note of an entry of the store that a cursor has come to. */
-    void sees(StoreCursor entry) {
-        reads.expiresAt(entry.expiryMillis());
-        checkNotExpired();
+    /** Takes note of the expiry of a stored value that was read. */
+    void sees(long expiryMillis) {
+        synchronized (lock) {
+            checkOpen();
+            reads.expiresAt(expiryMillis);
+            checkNotExpired();
+        }
     }
 
     /** Returns why this was in vain, or null. */
@@ -225,71 +296,59 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public Transaction put(byte[] key, byte[] value) {
-        checkOpen();
-        batch.put(key, value);
-        return this;
+        return write(() -> batch.put(key, value));
     }
 
     @Override
     public Transaction put(byte[] key, byte[] value, Duration timeToLive) {
-        checkOpen();
-        batch.put(key, value, timeToLive);
-        return this;
+        return write(() -> batch.put(key, value, timeToLive));
     }
 
     @Override
     public Transaction put(Bucket bucket, byte[] key, byte[] value) {
-        checkOpen();
-        batch.put(bucket, key, value);
-        return this;
+        return write(() -> batch.put(bucket, key, value));
     }
 
     @Override
     public Transaction put(Bucket bucket, byte[] key, byte[] value, Duration timeToLive) {
-        checkOpen();
-        batch.put(bucket, key, value, timeToLive);
-        return this;
+        return write(() -> batch.put(bucket, key, value, timeToLive));
     }
 
     @Override
     public Transaction put(byte[] key, byte[] value, Instant expiry) {
-        checkOpen();
-        batch.put(key, value, expiry);
-        return this;
+        return write(() -> batch.put(key, value, expiry));
     }
 
     @Override
     public Transaction put(Bucket bucket, byte[] key, byte[] value, Instant expiry) {
-        checkOpen();
-        batch.put(bucket, key, value, expiry);
-        return this;
+        return write(() -> batch.put(bucket, key, value, expiry));
     }
 
     @Override
     public Transaction delete(byte[] key) {
-        checkOpen();
-        batch.delete(key);
-        return this;
+        return write(() -> batch.delete(key));
     }
 
     @Override
     public Transaction delete(Bucket bucket, byte[] key) {
-        checkOpen();
-        batch.delete(bucket, key);
-        return this;
+        return write(() -> batch.delete(bucket, key));
     }
 
     @Override
     public Transaction deleteRange(Range range) {
-        checkOpen();
-        batch.deleteRange(range);
-        return this;
+        return write(() -> batch.deleteRange(range));
     }
 
     @Override
     public Transaction deleteRange(Bucket bucket, Range range) {
-        checkOpen();
-        batch.deleteRange(bucket, range);
+        return write(() -> batch.deleteRange(bucket, range));
+    }
+
+    private Transaction write(Runnable operation) {
+        synchronized (lock) {
+            checkOpen();
+            operation.run();
+        }
         return this;
     }
 
@@ -311,10 +370,13 @@ final class StoreTransaction implements Transaction {
                     "transact commits when its body has returned: leave commit() out, or use begin()");
         }
         parts.transacting().check();
+        if (!end()) {
+            throw endedException();
+        }
         commitNow(durability);
     }
 
-    /** Writes everything, or nothing, and ends this. */
+    /** Writes everything, or nothing. For the thread whose {@link #end} returned true. */
     void commitNow(Durability durability) {
         try {
             Commit commit = finish();
@@ -329,13 +391,18 @@ final class StoreTransaction implements Transaction {
             conflict = e;
             throw e;
         } finally {
-            close();
+            release();
         }
     }
 
     /** Ends all reading and writing, and returns what is to be written before this is closed. */
     Commit finish() {
         closeCursors();
+        if (hasSharedCursor) {
+            throw new IllegalStateException(
+                    "a cursor of this transaction was used by two threads at once, and nothing is"
+                            + " written: give each thread its own, or synchronize them");
+        }
         return new Commit(
                 batch.finish(),
                 writes::all,
@@ -346,29 +413,50 @@ final class StoreTransaction implements Transaction {
                 beginning.sequence());
     }
 
-    boolean isEnded() {
-        return ended;
+    /** Refuses all further use, and returns whether this call was the first to do so. */
+    boolean end() {
+        synchronized (lock) {
+            boolean wasOpen = !ended;
+            ended = true;
+            return wasOpen;
+        }
     }
 
     private void closeCursors() {
-        for (TransactionCursor cursor : List.copyOf(cursors)) {
-            cursor.close();
+        RuntimeException failure = null;
+        synchronized (lock) {
+            for (TransactionCursor cursor : List.copyOf(cursors)) {
+                try {
+                    cursor.close();
+                } catch (RuntimeException e) {
+                    failure = failure == null ? e : failure; // the others must still be closed
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
     private void checkOpen() {
         if (ended) {
-            throw new IllegalStateException("the transaction has ended");
+            throw endedException();
         }
         parts.health().checkOpen();
     }
 
+    private static IllegalStateException endedException() {
+        return new IllegalStateException("the transaction has ended");
+    }
+
     @Override
     public void close() {
-        if (ended) {
-            return;
+        if (end()) {
+            release();
         }
-        ended = true;
+    }
+
+    private void release() {
         try {
             closeCursors();
         } finally {

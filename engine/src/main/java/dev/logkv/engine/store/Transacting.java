@@ -1,12 +1,94 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Bucket;
+import dev.logkv.engine.task.Events;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is true for threads that run the body of a transaction. What such a thread writes to the store by
+ * Is set for threads that run the body of a transaction. What such a thread writes to the store by
  * another way would not belong to the transaction, and would be written again with each attempt.
+ * What it reads by another way is not checked for conflicts.
  */
-final class Transacting extends ThreadLocal<@Nullable Boolean> {
+final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> {
+
+    /** The kind of user code that a thread runs. */
+    enum CallbackKind {
+        /** The body of {@code transact}, which should read through its transaction. */
+        BODY,
+        /** The function of {@code compute}, which has no transaction to read through. */
+        FUNCTION
+    }
+
+    /** A power of two, large enough that running threads rarely share a stripe. */
+    private static final int STRIPES = 256;
+
+    /** One cache line. */
+    private static final int STRIPE_INTS = 16;
+
+    /**
+     * The number of running callbacks in all stores, striped by thread. A zero saves a read the
+     * thread-local lookup, which allocates on each new thread.
+     */
+    private static final AtomicIntegerArray RUNNING = new AtomicIntegerArray(STRIPES * STRIPE_INTS);
+
+    /**
+     * Whether a callback has ever run. Not volatile: only the callback's own thread must see it.
+     */
+    boolean isUsed;
+
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /** Marks the calling thread until {@link #exit}. */
+    void enter(CallbackKind callback) {
+        if (!isUsed) { // every get reads this cache line
+            isUsed = true;
+        }
+        RUNNING.incrementAndGet(stripe());
+        set(callback);
+    }
+
+    void exit() {
+        set(null);
+        RUNNING.decrementAndGet(stripe());
+    }
+
+    private static int stripe() {
+        return ((int) Thread.currentThread().threadId() & (STRIPES - 1)) * STRIPE_INTS;
+    }
+
+    /** Warns of the first read by which a body bypasses its transaction. */
+    void checkRead(Events events) {
+        if (RUNNING.getPlain(stripe()) != 0 && !hasWarned.get() && get() == CallbackKind.BODY) {
+            warn(events);
+        }
+    }
+
+    private void warn(Events events) {
+        if (hasWarned.compareAndSet(false, true)) {
+            events.warn(
+                    "the body of transact reads outside its transaction at %s. Such a read is not"
+                            + " checked for conflicts and misses the transaction's writes, so"
+                            + " updates can be lost: use Transaction.get, entry, scan or asMap."
+                            + " This is logged once for each open store",
+                    caller());
+        }
+    }
+
+    private static String caller() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(Transacting::isUserCode).findFirst())
+                .map(Object::toString)
+                .orElse("an unknown place");
+    }
+
+    private static boolean isUserCode(StackWalker.StackFrame frame) {
+        String name = frame.getClassName();
+        return !name.startsWith("dev.logkv.engine.")
+                && !name.startsWith("java.")
+                && !name.equals(Bucket.class.getName());
+    }
 
     /** Refuses a write from within a body. */
     void check() {

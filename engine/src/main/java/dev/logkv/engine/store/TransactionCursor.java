@@ -6,10 +6,12 @@ import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.store.OwnWrites.Write;
+import dev.logkv.engine.task.OverlapGuard;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ final class TransactionCursor implements Cursor {
     private final OwnWrites writes;
     private final int number;
     private final KeyRange range;
+    private final OverlapGuard guard = new OverlapGuard(StoreCursor.KIND);
     private long left;
 
     /** Whether the store's cursor is at an entry that was not passed yet. */
@@ -41,7 +44,7 @@ final class TransactionCursor implements Cursor {
     private boolean atEntry;
     private boolean isStarted;
     private boolean isExhausted;
-    private boolean closed;
+    private volatile boolean closed;
 
     /** Why a move has failed: the next one fails, too, or it would look like the end. */
     private @Nullable RuntimeException failure;
@@ -67,6 +70,17 @@ final class TransactionCursor implements Cursor {
 
     @Override
     public boolean next() {
+        int stamp = guard.beginChange();
+        try {
+            synchronized (transaction.lock) {
+                return advance();
+            }
+        } finally {
+            guard.endChange(stamp);
+        }
+    }
+
+    private boolean advance() {
         checkOpen();
         atEntry = false;
         if (failure != null) {
@@ -121,7 +135,7 @@ final class TransactionCursor implements Cursor {
         }
         wasOwn = false;
         if (isStoredNext) {
-            transaction.sees(stored);
+            transaction.sees(stored.expiryMillis());
         }
         return isStoredNext;
     }
@@ -178,36 +192,47 @@ final class TransactionCursor implements Cursor {
 
     @Override
     public byte[] key() {
-        Map.Entry<BucketKey, Write> write = entry();
-        return write == null ? stored.key() : write.getKey().key().clone();
+        return read(StoreCursor::key, write -> write.getKey().key().clone());
     }
 
     @Override
     public byte[] value() {
-        Map.Entry<BucketKey, Write> write = entry();
-        return write == null ? stored.value() : transaction.copyOf(write.getValue());
+        return read(StoreCursor::value, write -> transaction.copyOf(write.getValue()));
     }
 
     @Override
     public @Nullable Instant expiry() {
-        Map.Entry<BucketKey, Write> write = entry();
-        return write == null
-                ? stored.expiry()
-                : StoreCursor.instantOf(write.getValue().expiryMillis());
+        return StoreCursor.instantOf(
+                read(StoreCursor::expiryMillis, write -> write.getValue().expiryMillis()));
     }
 
     @Override
     public MemorySegment keySegment() {
-        Map.Entry<BucketKey, Write> write = entry();
-        return write == null
-                ? stored.keySegment()
-                : MemorySegment.ofArray(write.getKey().key()).asReadOnly();
+        return read(
+                StoreCursor::keySegment,
+                write -> MemorySegment.ofArray(write.getKey().key()).asReadOnly());
     }
 
     @Override
     public MemorySegment valueSegment() {
-        Map.Entry<BucketKey, Write> write = entry();
-        return write == null ? stored.valueSegment() : transaction.valueOf(write.getValue());
+        return read(StoreCursor::valueSegment, write -> transaction.valueOf(write.getValue()));
+    }
+
+    /** Reads from the current entry, which is either stored or an own write. */
+    private <R> R read(
+            Function<StoreCursor, R> ofStored, Function<Map.Entry<BucketKey, Write>, R> ofOwn) {
+        int stamp = guard.beginRead();
+        try {
+            Map.Entry<BucketKey, Write> write = entry();
+            return write == null ? ofStored.apply(stored) : ofOwn.apply(write);
+        } finally {
+            guard.endRead(stamp);
+        }
+    }
+
+    /** Returns whether two threads have used this at once. */
+    boolean wasShared() {
+        return guard.hasOverlapped();
     }
 
     /** Returns the own write that this is at, or null if it is at an entry of the store. */
@@ -227,14 +252,16 @@ final class TransactionCursor implements Cursor {
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            atEntry = false;
-            try {
-                addReadsTo(transaction.reads());
-            } finally {
-                transaction.closed(this);
-                stored.close();
+        synchronized (transaction.lock) {
+            if (!closed) {
+                closed = true;
+                atEntry = false;
+                try {
+                    addReadsTo(transaction.reads());
+                } finally {
+                    transaction.closed(this);
+                    stored.close();
+                }
             }
         }
     }

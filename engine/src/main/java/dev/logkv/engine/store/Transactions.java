@@ -1,10 +1,14 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Bucket;
 import dev.logkv.Durability;
+import dev.logkv.Expiry;
 import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import dev.logkv.engine.read.ReadSet;
+import dev.logkv.engine.store.Transacting.CallbackKind;
 import dev.logkv.engine.write.Precedence;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,11 @@ final class Transactions {
     /** The first pause; each is twice as long as the one before it. */
     private static final long PAUSE_NANOS = 20_000;
 
+    /** A {@link Transaction.Body} that may use the internal methods of its transaction. */
+    private interface Attempt<T extends @Nullable Object, X extends Exception> {
+        T run(StoreTransaction transaction) throws X;
+    }
+
     private final StoreParts parts;
 
     Transactions(StoreParts parts) {
@@ -30,16 +39,34 @@ final class Transactions {
 
     <T extends @Nullable Object, X extends Exception> T run(
             Transaction.Body<T, X> body, Durability durability) throws X {
+        return run(CallbackKind.BODY, body::run, durability);
+    }
+
+    /** Runs {@link Bucket#compute} as a transaction on one key, which must not change. */
+    byte @Nullable [] compute(
+            Bucket bucket,
+            byte[] key,
+            UnaryOperator<byte @Nullable []> function,
+            Expiry expiry,
+            Durability durability) {
+        return run(
+                CallbackKind.FUNCTION,
+                transaction -> transaction.source(bucket, expiry).compute(key, function),
+                durability);
+    }
+
+    private <T extends @Nullable Object, X extends Exception> T run(
+            CallbackKind callback, Attempt<T, X> body, Durability durability) throws X {
         parts.transacting().check();
         for (int attempt = 1; ; attempt++) {
             StoreTransaction transaction = new StoreTransaction(parts, false);
             try {
-                return runOnce(body, transaction, durability);
+                return runOnce(callback, body, transaction, durability);
             } catch (LogKVException.Conflict e) {
                 checkOwn(e, transaction);
             }
             if (attempt == ATTEMPTS) {
-                return runWithPrecedence(body, durability, transaction.reads());
+                return runWithPrecedence(callback, body, durability, transaction.reads());
             }
             if (attempt >= AT_ONCE) {
                 parts.environment().scheduler().pause(PAUSE_NANOS << (attempt - AT_ONCE));
@@ -48,12 +75,13 @@ final class Transactions {
     }
 
     private <T extends @Nullable Object, X extends Exception> T runWithPrecedence(
-            Transaction.Body<T, X> body, Durability durability, ReadSet reads) throws X {
+            CallbackKind callback, Attempt<T, X> body, Durability durability, ReadSet reads)
+            throws X {
         try (Precedence.Turn turn = parts.precedence().begin(reads)) {
             while (true) {
                 StoreTransaction transaction = new StoreTransaction(parts, false);
                 try {
-                    return runOnce(body, transaction, durability);
+                    return runOnce(callback, body, transaction, durability);
                 } catch (LogKVException.Conflict e) {
                     checkOwn(e, transaction);
                     if (turn.isOver()) {
@@ -76,10 +104,13 @@ final class Transactions {
     }
 
     private <T extends @Nullable Object, X extends Exception> T runOnce(
-            Transaction.Body<T, X> body, StoreTransaction transaction, Durability durability)
+            CallbackKind callback,
+            Attempt<T, X> body,
+            StoreTransaction transaction,
+            Durability durability)
             throws X {
         T result;
-        parts.transacting().set(true);
+        parts.transacting().enter(callback);
         try {
             result = body.run(transaction);
         } catch (Throwable failure) {
@@ -90,9 +121,9 @@ final class Transactions {
             }
             throw failure;
         } finally {
-            parts.transacting().set(null);
+            parts.transacting().exit();
         }
-        if (!transaction.isEnded()) { // the body may have closed it, to give up
+        if (transaction.end()) { // the body may have closed it, to give up
             transaction.commitNow(durability);
         }
         return result;

@@ -2,7 +2,6 @@ package dev.logkv.engine.typed;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import dev.logkv.Range;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class BucketMap<K, V> extends MapNavigation<K, V> {
 
     /** Makes the map of a whole bucket. */
-    public BucketMap(Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
+    public BucketMap(MapSource bucket, KeyCodec<K> keys, Codec<V> values) {
         this(new TypedBucket<>(bucket, keys, values), Range.all());
     }
 

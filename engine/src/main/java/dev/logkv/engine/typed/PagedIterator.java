@@ -1,8 +1,8 @@
 package dev.logkv.engine.typed;
 
-import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Range;
+import dev.logkv.engine.task.OverlapGuard;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -24,9 +24,10 @@ final class PagedIterator<E> implements Iterator<E> {
     /** A page ends with the entry that reaches this size. */
     private static final long PAGE_BYTES = 256 << 10;
 
-    private final Bucket bucket;
+    private final MapSource bucket;
     private final boolean hasValues;
     private final Function<StoredEntry, E> decoder;
+    private final OverlapGuard guard = new OverlapGuard("iterator");
 
     /** What no page has contained yet. */
     private Range rest;
@@ -42,7 +43,8 @@ final class PagedIterator<E> implements Iterator<E> {
      * @param hasValues whether the decoder needs the values; without them, they are not read
      * @param decoder makes an element of an entry
      */
-    PagedIterator(Bucket bucket, Range range, boolean hasValues, Function<StoredEntry, E> decoder) {
+    PagedIterator(
+            MapSource bucket, Range range, boolean hasValues, Function<StoredEntry, E> decoder) {
         this.bucket = bucket;
         this.rest = range;
         this.hasValues = hasValues;
@@ -51,6 +53,15 @@ final class PagedIterator<E> implements Iterator<E> {
 
     @Override
     public boolean hasNext() {
+        int stamp = guard.beginChange();
+        try {
+            return fillPage();
+        } finally {
+            guard.endChange(stamp);
+        }
+    }
+
+    private boolean fillPage() {
         if (page.isEmpty() && !isLastPage) {
             readPage();
         }
@@ -59,11 +70,19 @@ final class PagedIterator<E> implements Iterator<E> {
 
     @Override
     public E next() {
-        if (!hasNext()) {
-            throw new NoSuchElementException();
+        int stamp = guard.beginChange();
+        try {
+            if (!fillPage()) {
+                throw new NoSuchElementException();
+            }
+            returned = null; // an entry that fails to decode is not returned, so not removable
+            StoredEntry entry = page.remove();
+            E element = decoder.apply(entry.copy());
+            returned = entry;
+            return element;
+        } finally {
+            guard.endChange(stamp);
         }
-        returned = page.remove();
-        return decoder.apply(returned);
     }
 
     /**
@@ -72,24 +91,30 @@ final class PagedIterator<E> implements Iterator<E> {
      */
     @Override
     public void remove() {
-        StoredEntry entry = returned;
-        if (entry == null) {
-            throw new IllegalStateException("no element to remove: call next() first");
-        }
-        returned = null;
-        if (hasValues) {
-            bucket.compareAndSet(entry.key(), entry.value(), null);
-        } else {
-            bucket.delete(entry.key());
+        int stamp = guard.beginChange();
+        try {
+            StoredEntry entry = returned;
+            if (entry == null) {
+                throw new IllegalStateException("no element to remove: call next() first");
+            }
+            returned = null;
+            if (hasValues) {
+                bucket.compareAndSet(entry.key(), entry.value(), null);
+            } else {
+                bucket.delete(entry.key());
+            }
+        } finally {
+            guard.endChange(stamp);
         }
     }
 
     private void readPage() {
         var entries = new ArrayDeque<StoredEntry>();
+        int wanted = bucket.allowsReadAhead() ? pageEntries : 1;
         boolean isEnd = false;
         try (Cursor cursor = bucket.scan(rest)) {
             long bytes = 0;
-            while (!isEnd && entries.size() < pageEntries && bytes < PAGE_BYTES) {
+            while (!isEnd && entries.size() < wanted && bytes < PAGE_BYTES) {
                 isEnd = !cursor.next();
                 if (!isEnd) {
                     entries.add(StoredEntry.at(cursor, hasValues));

@@ -17,6 +17,11 @@ record StoredEntry(byte[] key, byte[] value) {
         return new StoredEntry(cursor.key(), hasValue ? cursor.value() : NO_VALUE);
     }
 
+    /** Returns a copy for a codec, which may pass the arrays on to code that changes them. */
+    StoredEntry copy() {
+        return new StoredEntry(key.clone(), value.clone());
+    }
+
     long bytes() {
         return (long) key.length + value.length;
     }

@@ -2,10 +2,8 @@ package dev.logkv.engine.typed;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
-import dev.logkv.Entry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
@@ -26,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TypedBucket<K, V> {
 
-    private final Bucket bucket;
+    private final MapSource bucket;
     private final KeyCodec<K> keys;
     private final Codec<V> values;
     private final Comparator<K> comparator;
 
-    TypedBucket(Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
+    TypedBucket(MapSource bucket, KeyCodec<K> keys, Codec<V> values) {
         this.bucket = bucket;
         this.keys = requireNonNull(keys);
         this.values = requireNonNull(values);
@@ -70,7 +68,7 @@ final class TypedBucket<K, V> {
     }
 
     boolean contains(byte[] key) {
-        return bucket.<Boolean>read(key, _ -> true) != null;
+        return bucket.contains(key);
     }
 
     @Nullable V get(byte[] key) {
@@ -131,9 +129,16 @@ final class TypedBucket<K, V> {
 
     /** Removes the first entry of a range and returns it, or null if there is none. */
     Map.@Nullable Entry<K, V> poll(Range range) {
-        firstEntry(range); // what cannot be decoded is not removed
-        Entry taken = bucket.takeFirst(range);
-        return taken == null ? null : entry(new StoredEntry(taken.key(), taken.value()));
+        while (true) {
+            StoredEntry first = first(range, true);
+            if (first == null) {
+                return null;
+            }
+            Map.Entry<K, V> decoded = entry(first.copy()); // before the write, because it may fail
+            if (bucket.removeFirst(range, first.key(), first.value())) {
+                return decoded;
+            }
+        }
     }
 
     /** Returns the entry that a range begins with in its direction, or null if it is empty. */
@@ -169,9 +174,8 @@ final class TypedBucket<K, V> {
         if (isDeletable(range.from()) && isDeletable(range.to())) {
             bucket.deleteRange(range);
         } else {
-            for (var keys = keys(range); keys.hasNext(); keys.remove()) {
-                keys.next();
-            }
+            new PagedIterator<>(bucket, range, false, StoredEntry::key)
+                    .forEachRemaining(bucket::delete);
         }
     }
 

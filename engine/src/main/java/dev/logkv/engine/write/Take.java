@@ -9,10 +9,12 @@ import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.StoreCursor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the first entry of a range, whichever that is when it is written.
+ * Removes the first entry of a range, whichever that is when it is written, if it meets a
+ * condition.
  *
  * <p>A queue leaves deletions at its beginning, and whoever looks for the next entry has to step
  * over them. When there are many, one of them is written as the deletion of all that lies before: a
@@ -27,6 +29,7 @@ public final class Take implements Mutation {
     private final Precondition precondition;
     private final int bucket;
     private final Range range;
+    private final Predicate<Entry> condition;
 
     // What came out last.
     private @Nullable Entry taken;
@@ -35,15 +38,22 @@ public final class Take implements Mutation {
     /**
      * @param precondition what else must hold when this is written
      * @param range whose limit does not matter
+     * @param condition tested under the write lock, so it must be short
      */
-    public Take(ReadPath readPath, Precondition precondition, int bucket, Range range) {
+    public Take(
+            ReadPath readPath,
+            Precondition precondition,
+            int bucket,
+            Range range,
+            Predicate<Entry> condition) {
         this.readPath = readPath;
         this.precondition = precondition;
         this.bucket = bucket;
         this.range = range.limit(1);
+        this.condition = condition;
     }
 
-    /** Returns the entry, or null if there was none, once this is written. */
+    /** Returns the entry, or null if none was removed, once this is written. */
     public @Nullable Entry taken() {
         return taken;
     }
@@ -53,7 +63,9 @@ public final class Take implements Mutation {
     public void check() {
         precondition.check();
         try (StoreCursor cursor = readPath.glance(bucket, range)) {
-            taken = cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
+            Entry first =
+                    cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
+            taken = first != null && condition.test(first) ? first : null;
             clearsAll = cursor.passed() > PASSED_MAX && taken != null && isDeletable(taken.key());
         }
     }

@@ -1,10 +1,12 @@
 package dev.logkv.engine.write;
 
+import dev.logkv.Entry;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.read.ReadPath;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,25 +27,47 @@ public final class Update implements Mutation {
         byte @Nullable [] apply(byte @Nullable [] present);
     }
 
+    /** Decides when the next value expires. Runs under the write lock. */
+    @FunctionalInterface
+    public interface ExpiryRule {
+
+        /**
+         * Returns the expiry in epoch milliseconds, or {@link Operation#NEVER}.
+         *
+         * @param present the expiry of the present value; null if it has none or is absent
+         */
+        long apply(@Nullable Instant present);
+    }
+
     private final ReadPath readPath;
     private final Precondition precondition;
     private final int bucket;
     private final byte[] key;
     private final Rule rule;
+    private final @Nullable ExpiryRule expiryRule;
 
     // What came out last.
     private byte @Nullable [] present;
     private byte @Nullable [] next;
+    private long expiryMillis = Operation.NEVER;
 
     /**
      * @param precondition what else must hold when this is written
+     * @param expiryRule null if the next value does not expire, which allows a cheaper read
      */
-    public Update(ReadPath readPath, Precondition precondition, int bucket, byte[] key, Rule rule) {
+    public Update(
+            ReadPath readPath,
+            Precondition precondition,
+            int bucket,
+            byte[] key,
+            Rule rule,
+            @Nullable ExpiryRule expiryRule) {
         this.readPath = readPath;
         this.precondition = precondition;
         this.bucket = bucket;
         this.key = key.clone(); // the rule and the log must see the same
         this.rule = rule;
+        this.expiryRule = expiryRule;
     }
 
     /** Returns the value that was there, or null, once this is written. */
@@ -55,7 +79,13 @@ public final class Update implements Mutation {
     @Override
     public void check() {
         precondition.check();
-        present = readPath.get(bucket, key, ReadPath.LATEST);
+        if (expiryRule == null) {
+            present = readPath.get(bucket, key, ReadPath.LATEST);
+        } else {
+            Entry entry = readPath.entry(bucket, key);
+            present = entry == null ? null : entry.value();
+            expiryMillis = expiryRule.apply(entry == null ? null : entry.expiry());
+        }
         next = rule.apply(present);
     }
 
@@ -65,7 +95,11 @@ public final class Update implements Mutation {
         if (value == null) {
             log.startOperation(OperationKind.DELETE, bucket, key, NO_VALUE, Operation.NEVER);
         } else {
-            log.startOperation(OperationKind.PUT, bucket, key, value, Operation.NEVER);
+            byte kind =
+                    expiryMillis == Operation.NEVER
+                            ? OperationKind.PUT
+                            : OperationKind.PUT_EXPIRING;
+            log.startOperation(kind, bucket, key, value, expiryMillis);
         }
     }
 

@@ -1,0 +1,109 @@
+package dev.logkv.engine.store;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Entry;
+import dev.logkv.Expiry;
+import dev.logkv.Range;
+import dev.logkv.engine.typed.MapSource;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction's view of a bucket as the source of a map.
+ *
+ * @param expiry of the values that the map stores
+ */
+record TransactionSource(
+        StoreTransaction transaction, Bucket bucket, Expiry expiry, InstantSource clock)
+        implements MapSource {
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        return transaction.get(bucket, key);
+    }
+
+    @Override
+    public boolean contains(byte[] key) {
+        return transaction.<Boolean>read(bucket, key, _ -> true) != null;
+    }
+
+    @Override
+    public Cursor scan(Range range) {
+        return transaction.scan(bucket, range);
+    }
+
+    @Override
+    public boolean allowsReadAhead() {
+        return false; // it would miss the transaction's later writes, and cause needless conflicts
+    }
+
+    @Override
+    public boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
+        synchronized (transaction.lock) {
+            Entry present = transaction.entry(bucket, key);
+            boolean isExpected = Arrays.equals(valueOf(present), expected);
+            if (isExpected) {
+                replace(key, present, next);
+            }
+            return isExpected;
+        }
+    }
+
+    @Override
+    public byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
+        synchronized (transaction.lock) {
+            Entry present = transaction.entry(bucket, key);
+            if (present == null) {
+                replace(key, null, value);
+            }
+            return valueOf(present);
+        }
+    }
+
+    @Override
+    public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
+        synchronized (transaction.lock) {
+            Entry present = transaction.entry(bucket, key);
+            byte[] next = function.apply(valueOf(present));
+            replace(key, present, next);
+            return next;
+        }
+    }
+
+    @Override
+    public boolean removeFirst(Range range, byte[] key, byte[] value) {
+        return compareAndSet(key, value, null);
+    }
+
+    @Override
+    public void delete(byte[] key) {
+        transaction.delete(bucket, key);
+    }
+
+    @Override
+    public void deleteRange(Range range) {
+        transaction.deleteRange(bucket, range);
+    }
+
+    private void replace(byte[] key, @Nullable Entry present, byte @Nullable [] next) {
+        if (next != null) {
+            Instant now = Instant.ofEpochMilli(clock.millis());
+            Instant until = expiry.resolve(present == null ? null : present.expiry(), now);
+            if (until == null) {
+                transaction.put(bucket, key, next);
+            } else {
+                transaction.put(bucket, key, next, until);
+            }
+        } else if (present != null) {
+            delete(key);
+        }
+    }
+
+    private static byte @Nullable [] valueOf(@Nullable Entry entry) {
+        return entry == null ? null : entry.value();
+    }
+}

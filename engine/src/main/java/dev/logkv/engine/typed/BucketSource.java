@@ -1,0 +1,84 @@
+package dev.logkv.engine.typed;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Expiry;
+import dev.logkv.Range;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bucket as the source of a map.
+ *
+ * @param expiry of the values that the map stores
+ */
+public record BucketSource(Bucket bucket, Expiry expiry, Removal removal) implements MapSource {
+
+    /** Implements {@link MapSource#removeFirst}, for which {@link Bucket} has no method. */
+    @FunctionalInterface
+    public interface Removal {
+        boolean removeFirst(Range range, byte[] key, byte[] value);
+    }
+
+    /** Makes the source for any implementation of {@link Bucket}. */
+    public BucketSource(Bucket bucket, Expiry expiry) {
+        this(bucket, expiry, (_, key, value) -> bucket.compareAndSet(key, value, null));
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        return bucket.get(key);
+    }
+
+    @Override
+    public boolean contains(byte[] key) {
+        return bucket.<Boolean>read(key, _ -> true) != null;
+    }
+
+    @Override
+    public Cursor scan(Range range) {
+        return bucket.scan(range);
+    }
+
+    @Override
+    public boolean allowsReadAhead() {
+        return true;
+    }
+
+    @Override
+    public boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
+        return expires()
+                ? bucket.compareAndSet(key, expected, next, expiry)
+                : bucket.compareAndSet(key, expected, next);
+    }
+
+    @Override
+    public byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
+        return expires() ? bucket.putIfAbsent(key, value, expiry) : bucket.putIfAbsent(key, value);
+    }
+
+    @Override
+    public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
+        return expires() ? bucket.compute(key, function, expiry) : bucket.compute(key, function);
+    }
+
+    @Override
+    public boolean removeFirst(Range range, byte[] key, byte[] value) {
+        return removal.removeFirst(range, key, value);
+    }
+
+    @Override
+    public void delete(byte[] key) {
+        bucket.delete(key);
+    }
+
+    @Override
+    public void deleteRange(Range range) {
+        bucket.deleteRange(range);
+    }
+
+    /** A program's own {@link Bucket} need not implement the methods that take an expiry. */
+    private boolean expires() {
+        return !expiry.equals(Expiry.never());
+    }
+}
