@@ -22,7 +22,8 @@ import picocli.CommandLine.ParentCommand;
             "",
             "Examples:",
             "  logkv cas data leader node-7 --absent",
-            "  logkv cas data leader node-8 --expect node-7"
+            "  logkv cas data leader node-8 --expect node-7",
+            "  logkv cas data lease node-7 --absent --ttl 30s"
         })
 final class CasCommand implements Callable<Integer> {
 
@@ -50,6 +51,7 @@ final class CasCommand implements Callable<Integer> {
     private Expected expected;
 
     @Mixin private BucketArguments bucket;
+    @Mixin private ExpiryArguments ttl;
     @Mixin private SyncArgument sync;
     @Mixin private HexArgument hex;
 
@@ -66,7 +68,8 @@ final class CasCommand implements Callable<Integer> {
                 return ExitCodes.ABSENT;
             }
             Bucket target = bucket.create(db);
-            if (target.compareAndSet(keyBytes, expectedBytes, nextBytes, sync.durability())) {
+            if (target.compareAndSet(
+                    keyBytes, expectedBytes, nextBytes, ttl.expiry(), sync.durability())) {
                 return ExitCodes.OK;
             }
             return main.absent(

@@ -18,12 +18,14 @@ import picocli.CommandLine.ParentCommand;
         header = "Add a number to a counter and print the result.",
         description =
                 "The counter is decimal text like 42. A key that does not exist counts as 0. The"
-                        + " counter does not expire, even if the value did.",
+                        + " counter does not expire, even if the value did, unless --ttl or"
+                        + " --keep-ttl is given.",
         footer = {
             "",
             "Examples:",
             "  logkv incr data visits",
             "  logkv incr data visits 10",
+            "  logkv incr data requests --keep-ttl --ttl 1m",
             "  logkv incr data stock -- -3             what begins with a dash comes after --"
         })
 final class IncrCommand implements Callable<Integer> {
@@ -53,6 +55,7 @@ final class IncrCommand implements Callable<Integer> {
     private boolean binary;
 
     @Mixin private BucketArguments bucket;
+    @Mixin private ExpiryArguments ttl;
     @Mixin private SyncArgument sync;
     @Mixin private HexArgument hex;
 
@@ -62,7 +65,10 @@ final class IncrCommand implements Callable<Integer> {
         long sum;
         try (Stores.Session session = store.open()) {
             Bucket target = bucket.create(session.db());
-            sum = binary ? target.add(keyBytes, by, sync.durability()) : addText(target, keyBytes);
+            sum =
+                    binary
+                            ? target.add(keyBytes, by, ttl.expiry(), sync.durability())
+                            : addText(target, keyBytes);
         } catch (ArithmeticException e) {
             throw CommandFailure.unusable(
                     "the counter under '%s' would exceed the range of a 64-bit number"
@@ -81,7 +87,7 @@ final class IncrCommand implements Callable<Integer> {
             byte[] present = target.get(keyBytes);
             long sum = Math.addExact(number(present), by);
             byte[] next = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
-            if (target.compareAndSet(keyBytes, present, next, sync.durability())) {
+            if (target.compareAndSet(keyBytes, present, next, ttl.expiry(), sync.durability())) {
                 return sum;
             }
         }

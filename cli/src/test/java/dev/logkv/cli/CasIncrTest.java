@@ -2,7 +2,11 @@ package dev.logkv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.LogKV;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,5 +82,27 @@ class CasIncrTest {
         Cli.run("put", store, "n", Long.toString(Long.MAX_VALUE));
         assertThat(Cli.run("incr", store, "n").err()).contains("would exceed");
         assertThat(Cli.run("incr", store, "n", "--binary").err()).contains("a counter has 8 bytes");
+    }
+
+    @Test
+    void casAndIncr_ttlOptions_setOrKeepTheExpiry() {
+        Instant first = expiryAfter("incr", store, "k", "--keep-ttl", "--ttl", "1d");
+        assertThat(first).isNotNull();
+        assertThat(expiryAfter("incr", store, "k", "--keep-ttl", "--ttl", "7d")).isEqualTo(first);
+        assertThat(expiryAfter("cas", store, "k", "5", "--expect", "2", "--keep-ttl"))
+                .isEqualTo(first);
+        Instant second = expiryAfter("cas", store, "k", "12345678", "--expect", "5", "--ttl", "7d");
+        assertThat(second).isAfter(first);
+        assertThat(expiryAfter("incr", store, "k", "--binary", "--keep-ttl")).isEqualTo(second);
+        assertThat(expiryAfter("incr", store, "k")).isNull();
+        assertThat(Cli.run("cas", store, "n", "v", "--absent", "--ttl", "0s").exitCode())
+                .isEqualTo(2);
+    }
+
+    private @Nullable Instant expiryAfter(Object... arguments) {
+        assertThat(Cli.run(arguments).exitCode()).isZero();
+        try (LogKV db = LogKV.openReadOnly(store)) {
+            return Objects.requireNonNull(db.first()).expiry();
+        }
     }
 }
