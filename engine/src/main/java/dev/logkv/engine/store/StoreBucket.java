@@ -213,8 +213,7 @@ class StoreBucket implements Bucket {
             throws X {
         transacting.check();
         checkWritable();
-        return loads.load(
-                id, input -> StoreLoad.fill(input, source), progress, this::checkWritable);
+        return loads.load(id, input -> StoreLoad.run(input, source), progress, this::checkWritable);
     }
 
     @Override

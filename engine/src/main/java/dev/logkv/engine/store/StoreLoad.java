@@ -32,7 +32,7 @@ final class StoreLoad implements Load {
     }
 
     /** Runs a source. Once this returns or throws, no thread of the source touches the input. */
-    static <X extends Exception> void fill(LoadInput input, Source<X> source) throws X {
+    static <X extends Exception> void run(LoadInput input, Source<X> source) throws X {
         StoreLoad load = new StoreLoad(input);
         try {
             source.putAll(load);
