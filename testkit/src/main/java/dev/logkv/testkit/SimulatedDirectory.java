@@ -2,6 +2,7 @@ package dev.logkv.testkit;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileStamp;
 import dev.logkv.engine.fs.NamedLock;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.fs.SyncedOutput;
@@ -136,6 +137,14 @@ final class SimulatedDirectory implements Directory {
             ((SimulatedDirectory) target)
                     .apply(new PendingOperation.Create(fs.nextOrder(), other, name, inode));
             return true;
+        }
+    }
+
+    @Override
+    public @Nullable FileStamp stamp(String name) {
+        synchronized (fs) {
+            Inode inode = node.current.get(name);
+            return inode == null ? null : new FileStamp(inode, 0);
         }
     }
 

@@ -135,10 +135,23 @@ public final class StoreAdmin {
         try (Directory source = openExisting(path)) {
             StoreFiles files = lock(source);
             clearUnfinished(made);
+            // Where the locks have to be released, a process that opens the store makes the rename
+            // fail.
+            boolean mustUnlock = !fileSystem.renamesLockedDirectory(path);
+            if (mustUnlock) {
+                unlock(source);
+            }
             checkRenames(source, path, original, made);
+            if (mustUnlock) {
+                files = lock(source);
+            }
             RepairReport report;
             try (Directory target = openEmpty(made, source)) {
                 report = repair(source, files, target, listener);
+                if (mustUnlock) {
+                    unlock(target);
+                    unlock(source);
+                }
                 fileSystem.renameDirectory(path, original);
                 fileSystem.renameDirectory(made, path);
             }
@@ -164,7 +177,8 @@ public final class StoreAdmin {
             throw new LogKVException.Io(
                     "%s cannot be repaired in place, because it cannot be renamed. It may be a mount"
                                     .formatted(path)
-                            + " point or belong to a container's image. Nothing was changed; repair it into"
+                            + " point or belong to a container's image, or on Windows be open in another program."
+                            + " Nothing was changed; repair it into"
                             + " another directory: "
                             + e,
                     e);
@@ -268,6 +282,10 @@ public final class StoreAdmin {
         directory.lock();
         FileNames.settle(directory);
         return existingFiles(directory);
+    }
+
+    private static void unlock(Directory directory) throws IOException {
+        directory.close();
     }
 
     private static StoreFiles existingFiles(Directory directory) throws IOException {

@@ -70,7 +70,10 @@ public interface Directory extends AutoCloseable {
         }
     }
 
-    /** Renames a file atomically, in place of one that has the new name. Open files stay open. */
+    /**
+     * Renames a file atomically, in place of one that has the new name. Open files stay open. On
+     * Windows it fails if the replaced file stays open for seconds.
+     */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file. Open files and mappings of it stay usable. */
@@ -102,6 +105,9 @@ public interface Directory extends AutoCloseable {
      * @throws NoSuchFileException if there is none of that name
      */
     int links(String name) throws IOException;
+
+    /** Returns the stamp of a file, or null if there is none of that name. */
+    @Nullable FileStamp stamp(String name) throws IOException;
 
     /** Makes every creation, rename and deletion before this call durable. */
     void sync() throws IOException;
@@ -151,6 +157,7 @@ public interface Directory extends AutoCloseable {
      * Has whoever writes to this directory leave the content of files alone until {@link #close},
      * so that they can be read meanwhile. They may still be appended to, renamed and deleted.
      * Without it, what is read may turn into something else. For a process that has not locked it.
+     * Calling it again restores a lock that was lost.
      *
      * @throws LogKVException.Locked if the writer keeps readers out for many seconds
      */

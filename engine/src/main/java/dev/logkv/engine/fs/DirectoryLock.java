@@ -145,7 +145,9 @@ final class DirectoryLock {
         boolean isLinked = present != null && present.links() > 1;
         Holder holder = Holder.parse(readable(file));
         if (taken == LockFile.Taken.NOW) {
+            // Windows never drops the lock of a running process, so there the name is a copy's.
             if (holder != null
+                    && place.inode != null
                     && !holder.isElsewhere(place.inode)
                     && holder.isAnotherThatRuns(ProcessTable.SYSTEM, present)) {
                 throw place.refusal(holder);

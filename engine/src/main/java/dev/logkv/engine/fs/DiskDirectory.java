@@ -20,10 +20,12 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,9 @@ final class DiskDirectory implements Directory {
     private final @Nullable Inode inode;
 
     private final Set<OpenOption> options;
+
+    /** Used where there are no inodes, as on Windows. */
+    private final BusyFiles busy = new BusyFiles();
 
     private volatile @Nullable DirectoryLock lock;
 
@@ -94,7 +99,7 @@ final class DiskDirectory implements Directory {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> entries =
                 Files.newDirectoryStream(
-                        path, entry -> !isOfLock(entry) && Files.isRegularFile(entry))) {
+                        path, entry -> !isHidden(entry) && Files.isRegularFile(entry))) {
             for (Path entry : entries) {
                 names.add(entry.getFileName().toString());
             }
@@ -110,18 +115,19 @@ final class DiskDirectory implements Directory {
     @Override
     public boolean isEmpty() throws IOException {
         try (DirectoryStream<Path> entries =
-                Files.newDirectoryStream(path, entry -> !isOfLock(entry))) {
+                Files.newDirectoryStream(path, entry -> !isHidden(entry))) {
             return !entries.iterator().hasNext();
         } catch (IOException e) {
             throw FileFailure.explained(path, e);
         }
     }
 
-    private static boolean isOfLock(Path entry) {
+    private static boolean isHidden(Path entry) {
         String name = entry.getFileName().toString();
         return name.equals(LOCK_FILE)
                 || name.equals(DirectoryLock.UNFINISHED)
-                || name.equals(RangeLocks.NAME);
+                || name.equals(RangeLocks.NAME)
+                || name.endsWith(BusyFiles.SUFFIX);
     }
 
     @Override
@@ -171,12 +177,20 @@ final class DiskDirectory implements Directory {
         Path file = resolveToChange(from);
         Path renamed = resolve(to);
         FileFailure.explained(
-                file, () -> Files.move(file, renamed, StandardCopyOption.ATOMIC_MOVE));
+                file,
+                () ->
+                        inode == null
+                                ? BusyFiles.replace(file, renamed)
+                                : Files.move(file, renamed, StandardCopyOption.ATOMIC_MOVE));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        Files.delete(resolveToChange(name));
+        if (inode == null) {
+            busy.delete(resolveToChange(name));
+        } else {
+            Files.delete(resolveToChange(name));
+        }
     }
 
     @Override
@@ -196,8 +210,24 @@ final class DiskDirectory implements Directory {
     }
 
     @Override
+    public @Nullable FileStamp stamp(String name) throws IOException {
+        try {
+            BasicFileAttributes file =
+                    Files.readAttributes(resolve(name), BasicFileAttributes.class);
+            return new FileStamp(
+                    file.fileKey() == null ? file.creationTime() : file.fileKey(),
+                    file.lastModifiedTime().to(TimeUnit.NANOSECONDS));
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    @Override
     public int links(String name) throws IOException {
         Inode file = Inode.of(resolveInPlace(name));
+        if (file == null && stamp(name) == null) {
+            throw new NoSuchFileException(resolve(name).toString());
+        }
         return file == null ? 1 : file.links();
     }
 
@@ -217,6 +247,7 @@ final class DiskDirectory implements Directory {
      */
     @Override
     public long freeBytes() throws IOException {
+        busy.sweep();
         File file = path.toFile();
         long free = file.getUsableSpace();
         if (free > 0) {
@@ -253,6 +284,9 @@ final class DiskDirectory implements Directory {
     @Override
     public synchronized void lock() throws IOException {
         lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path));
+        if (inode == null) {
+            busy.adopt(path);
+        }
         try {
             writer = await(RangeLocks.rangeOf(WRITER, inode), Mode.EXCLUSIVE, WRITER_ATTEMPTS);
         } catch (IOException e) {
@@ -278,12 +312,13 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void share() throws IOException {
-        if (readers == null) {
-            readers = await(RangeLocks.READERS, Mode.SHARED, SHARE_ATTEMPTS);
-        }
-        if (readers == null) {
+        NamedLock taken = await(RangeLocks.READERS, Mode.SHARED, SHARE_ATTEMPTS);
+        if (taken == null) {
             throw new LogKVException.Locked(
                     path, "by a process that does not let others read meanwhile");
+        }
+        try (NamedLock _ = readers) {
+            readers = taken;
         }
     }
 
@@ -313,6 +348,7 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void close() throws IOException {
+        busy.sweep();
         DirectoryLock held = lock;
         lock = null;
         try (NamedLock _ = readers;

@@ -83,11 +83,17 @@ public final class DiskFileSystem implements FileSystem {
     }
 
     @Override
+    public boolean renamesLockedDirectory(Path path) {
+        return isPosix(path);
+    }
+
+    @Override
     public void deleteDirectory(Path path) throws IOException {
         if (isDirectory(path)) {
             Files.deleteIfExists(path.resolve(Directory.LOCK_FILE));
             Files.deleteIfExists(path.resolve(DirectoryLock.UNFINISHED));
             Files.deleteIfExists(path.resolve(RangeLocks.NAME));
+            new BusyFiles().adopt(path);
             Files.delete(path);
         }
     }

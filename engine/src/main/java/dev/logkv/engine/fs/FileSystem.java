@@ -67,4 +67,9 @@ public interface FileSystem {
     default long directoryNumber(Path path) throws IOException {
         return 0;
     }
+
+    /** Returns whether a directory can be renamed while it is locked; not so on Windows. */
+    default boolean renamesLockedDirectory(Path path) {
+        return true;
+    }
 }

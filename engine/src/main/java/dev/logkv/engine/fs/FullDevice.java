@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,14 @@ public final class FullDevice {
     /** What Linux and macOS say in English. */
     private static final String ENGLISH = "No space left on device";
 
-    /** What Linux and macOS say in English of a quota. No device says it when it is asked. */
-    private static final String QUOTA = "Disk quota exceeded";
+    /** In English: a used-up quota on Linux and macOS, and Windows' errors 112, 39 and 1295. */
+    private static final List<String> OTHERS =
+            List.of(
+                    "Disk quota exceeded",
+                    "Disc quota exceeded",
+                    "There is not enough space on the disk",
+                    "The disk is full",
+                    "storage quota was exceeded");
 
     private static final String MESSAGE = ask();
 
@@ -43,12 +50,26 @@ public final class FullDevice {
         // That the class is there is all.
     }
 
+    /**
+     * Returns a failed write as {@link #isReasonOf} recognizes it, if the disk has no room for one.
+     * Only Linux can be asked for its message in the user's language.
+     */
+    static IOException recognized(IOException failure, Directory directory) throws IOException {
+        boolean isUnknown =
+                !DiskFile.IS_LINUX
+                        && failure.getClass() == IOException.class
+                        && !isReasonOf(failure);
+        return isUnknown && directory.freeBytes() < StoreFile.CALL_BYTES
+                ? new IOException(ENGLISH + ": " + failure.getMessage(), failure)
+                : failure;
+    }
+
     /** Returns whether a call has failed because there is no space left. Engine threads. */
     public static boolean isReasonOf(@Nullable Throwable failure) {
         String message = failure == null ? null : failure.getMessage();
         return message != null
                 && (message.contains(ENGLISH)
                         || message.contains(MESSAGE)
-                        || message.contains(QUOTA));
+                        || OTHERS.stream().anyMatch(message::contains));
     }
 }

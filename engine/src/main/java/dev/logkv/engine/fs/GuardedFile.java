@@ -69,8 +69,9 @@ final class GuardedFile implements StoreFile {
         }
     }
 
-    private IOException explained(IOException failure) {
-        return FileFailure.explained(directory.path().resolve(name()), failure);
+    private IOException explained(IOException failure) throws IOException {
+        return FileFailure.explained(
+                directory.path().resolve(name()), FullDevice.recognized(failure, directory));
     }
 
     @Override

@@ -39,6 +39,10 @@ record Holder(
                     "(process (\\d{1,18})(?: since (\\S+))?, user .*, on host (.*?))"
                             + "(?: \\((boot .*), directory (\\S+)\\))?");
 
+    /** Without a mark the directory follows the user, where every release accepts any text. */
+    private static final Pattern UNMARKED_DIRECTORY =
+            Pattern.compile(", directory (\\S+)(?=, on host )");
+
     /** The start of a process is computed from the time of the boot, which moves with the clock. */
     private static final Duration CLOCK_MOVES = Duration.ofSeconds(1);
 
@@ -77,7 +81,9 @@ record Holder(
 
     /** Reads a line; null if it is none, or not whole. */
     static @Nullable Holder parse(String line) {
-        Matcher matcher = LINE.matcher(line.strip());
+        Matcher unmarked = UNMARKED_DIRECTORY.matcher(line.strip());
+        String directory = unmarked.find() ? unmarked.group(1) : null;
+        Matcher matcher = LINE.matcher(unmarked.replaceFirst(""));
         if (!matcher.matches()) {
             return null;
         }
@@ -87,7 +93,7 @@ record Holder(
                 instant(matcher.group(3)),
                 matcher.group(4),
                 matcher.group(5),
-                matcher.group(6));
+                directory == null ? matcher.group(6) : directory);
     }
 
     private static @Nullable Instant instant(@Nullable String text) {
@@ -99,6 +105,9 @@ record Holder(
     }
 
     String line() {
+        if (mark == null && directory != null) {
+            return words.replace(", on host ", ", directory " + directory + ", on host ") + "\n";
+        }
         boolean marked = mark != null && directory != null;
         return words + (marked ? " (" + mark + ", directory " + directory + ")" : "") + "\n";
     }

@@ -142,6 +142,14 @@ final class MemoryDirectory implements Directory {
     }
 
     @Override
+    public @Nullable FileStamp stamp(String name) {
+        synchronized (content) {
+            MemoryFile.Content file = content.files.get(name);
+            return file == null ? null : new FileStamp(file, 0);
+        }
+    }
+
+    @Override
     public int links(String name) throws IOException {
         synchronized (content) {
             find(name);

@@ -76,4 +76,9 @@ public final class MemoryFileSystem implements FileSystem {
     public synchronized boolean isDirectory(Path path) {
         return directories.containsKey(path);
     }
+
+    /** See {@link Directory#deviceBytes}. */
+    public long deviceBytes() {
+        return ground.toFile().getTotalSpace();
+    }
 }

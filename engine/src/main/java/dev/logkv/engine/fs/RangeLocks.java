@@ -47,13 +47,23 @@ final class RangeLocks {
     private static final long IN_USE = 1;
     private static final long FIRST_NAMED = 2;
 
-    /** Also the number of class loaders in a JVM that can hold locks on one file. */
+    /** A class loader locks at most three bytes of a shared range. Never change. */
     private static final int RANGE_BYTES = 256;
 
     /** By inode, or by path where there are none. All state is guarded by the monitor. */
     private static final Map<Object, RangeLocks> OPEN = new HashMap<>();
 
-    private record Grant(FileLock lock, Set<Object> holders) {}
+    private static final class Grant {
+        final FileLock lock;
+        final Set<Object> holders = new HashSet<>();
+
+        /** A second byte of a shared range, see {@link #renew}. */
+        @Nullable FileLock renewal;
+
+        Grant(FileLock lock) {
+            this.lock = lock;
+        }
+    }
 
     private final Object key;
     private final FileChannel readable;
@@ -145,14 +155,24 @@ final class RangeLocks {
             if (lock == null) {
                 return null;
             }
-            grant = new Grant(lock, new HashSet<>());
+            grant = new Grant(lock);
             grants.put(range, grant);
-        } else if (mode == Mode.EXCLUSIVE || !grant.lock.isShared()) {
+        } else if (mode == Mode.EXCLUSIVE || !grant.lock.isShared() || !renew(grant, range)) {
             return null;
         }
         Object holder = new Object();
         grant.holders.add(holder);
         return () -> release(range, holder);
+    }
+
+    /**
+     * The process may have lost the first byte unnoticed, and to release that would leave a gap.
+     */
+    private boolean renew(Grant grant, long range) throws IOException {
+        try (FileLock _ = grant.renewal) {
+            grant.renewal = lockOneByte(range);
+        }
+        return grant.renewal != null;
     }
 
     private @Nullable FileLock lockOneByte(long range) throws IOException {
@@ -182,7 +202,7 @@ final class RangeLocks {
             Grant grant = grants.get(range);
             if (grant != null && grant.holders.remove(holder) && grant.holders.isEmpty()) {
                 grants.remove(range);
-                try {
+                try (FileLock _ = grant.renewal) {
                     grant.lock.release();
                 } finally {
                     closeUnused();

@@ -66,6 +66,11 @@ class ReadOnlyDirectory implements Directory {
     }
 
     @Override
+    public @Nullable FileStamp stamp(String name) throws IOException {
+        return directory.stamp(name);
+    }
+
+    @Override
     public int links(String name) throws IOException {
         return directory.links(name);
     }

@@ -2,8 +2,10 @@ package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -30,7 +32,8 @@ public final class LogFollower implements AutoCloseable {
     private static final int HEAD_BYTES = SegmentHeader.BYTES;
 
     /** A segment as far as it was read. */
-    private record Followed(RecordScanner scanner, SegmentHeader header, Segment segment) {
+    private record Followed(
+            RecordScanner scanner, SegmentHeader header, StoreFile file, Segment segment) {
 
         /** Returns what the header of the next segment has to say. */
         LogAnchor next() {
@@ -52,6 +55,9 @@ public final class LogFollower implements AutoCloseable {
 
     /** Whether the first segment was not begun, as far as anybody can see. */
     private boolean isUnbegun;
+
+    /** Offset of the last record that was read in the last segment, or 0. */
+    private long lastRecord;
 
     private LogFollower(Directory directory, UUID storeId, LogAnchor anchor, LogSink sink) {
         this.directory = directory;
@@ -114,6 +120,7 @@ public final class LogFollower implements AutoCloseable {
                 new Followed(
                         scanner,
                         header,
+                        image.file(),
                         Segment.resume(header, image.file(), bytes, image.arena(), scanner)));
     }
 
@@ -131,22 +138,73 @@ public final class LogFollower implements AutoCloseable {
         }
         sink.segment(header, image.bytes());
         RecordScanner scanner = new RecordScanner(image, header);
-        scanToEnd(scanner);
+        lastRecord = 0;
+        scanToEnd(scanner, image.bytes(), header.number());
         followed.add(
                 new Followed(
                         scanner,
                         header,
+                        image.file(),
                         Segment.resume(
                                 header, image.file(), image.bytes(), image.arena(), scanner)));
     }
 
-    private boolean scanToEnd(RecordScanner scanner) throws IOException {
-        boolean found = false;
-        while (scanner.next()) {
-            sink.record(scanner);
-            found = true;
+    private boolean scanToEnd(RecordScanner scanner, MemorySegment bytes, long number)
+            throws IOException {
+        long from = scanner.end();
+        try {
+            for (long at = from; scanner.next(); at = scanner.end()) {
+                lastRecord = at;
+                sink.record(scanner);
+            }
+        } finally {
+            checkNotRecycled(bytes, number);
         }
-        return found;
+        return scanner.end() > from;
+    }
+
+    /** A recycled segment counts as deleted: a later manifest no longer needs it. */
+    private void checkNotRecycled(MemorySegment bytes, long number) throws IOException {
+        try {
+            if (RecycleGuard.isRecycled(bytes, number)) {
+                throw FileFailure.missing(
+                        directory.path().resolve(SegmentFiles.name(number)),
+                        "the segment was recycled");
+            }
+        } catch (InternalError e) {
+            throw new IOException("cannot read the header of " + SegmentFiles.name(number), e);
+        }
+    }
+
+    /**
+     * Returns whether {@link #readOn} continues the log that now begins at an anchor. If not, the
+     * log has left this behind or its files were replaced, and it has to be opened again.
+     */
+    public boolean continues(LogAnchor first) throws IOException {
+        List<Followed> needed =
+                followed.stream().filter(one -> one.header().number() >= first.number()).toList();
+        if (isUnbegun
+                || needed.isEmpty()
+                || !LogAnchor.at(needed.getFirst().header()).equals(first)) {
+            return false;
+        }
+        for (Followed one : needed) {
+            if (!one.file().isCurrent()
+                    || !one.header()
+                            .equals(
+                                    SegmentHeader.ifIntact(
+                                            one.file(), storeId, one.header().number()))) {
+                return false;
+            }
+        }
+        return lastRecord == 0 || hasLastRecord(needed.getLast());
+    }
+
+    /** A file that is overwritten in place, as by {@code cp}, keeps its identity. */
+    private boolean hasLastRecord(Followed last) throws IOException {
+        MemorySegment head = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);
+        last.file().read(lastRecord, head);
+        return head.get(Layouts.U32, RecordFormat.CHECKSUM) == last.scanner().lastChecksum();
     }
 
     /**
@@ -171,7 +229,10 @@ public final class LogFollower implements AutoCloseable {
     private boolean readLast() throws IOException {
         Followed last = followed.getLast();
         VarHandle.fullFence(); // after whatever has shown that there is more
-        boolean found = !isUnbegun && scanToEnd(last.scanner());
+        boolean found =
+                !isUnbegun
+                        && scanToEnd(
+                                last.scanner(), last.segment().bytes(), last.header().number());
         if (found) {
             last.segment().follow(last.scanner());
         }
@@ -319,11 +380,6 @@ public final class LogFollower implements AutoCloseable {
                 null,
                 null,
                 List.of());
-    }
-
-    /** Returns whether there is nothing yet, not even the header of the first segment. */
-    public boolean isUnbegun() {
-        return isUnbegun;
     }
 
     /** Returns the number of the segment that was read last. */

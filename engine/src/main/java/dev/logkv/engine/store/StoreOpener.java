@@ -25,12 +25,11 @@ import dev.logkv.engine.task.Events;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.version.FileNames;
 import dev.logkv.engine.version.Manifest;
-import dev.logkv.engine.version.ManifestFiles;
+import dev.logkv.engine.version.StoredManifest;
 import dev.logkv.engine.write.Faults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +39,15 @@ import org.jspecify.annotations.Nullable;
  * log into memtables, and starts the background work.
  */
 public final class StoreOpener {
+
+    /**
+     * About how many segments and level-0 runs can wait for flush and compaction while writers are
+     * throttled. An in-memory store sizes its files so that these fit the memory budget.
+     */
+    private static final int GARBAGE_FILES = 32;
+
+    /** Each file of an in-memory store takes a file descriptor. */
+    private static final long MEMORY_FILE_BYTES_MIN = 1 << 20;
 
     private final Environment environment;
     private final Options options;
@@ -66,9 +74,30 @@ public final class StoreOpener {
 
     /** Opens an empty store that exists until it is closed. */
     public static LogKV inMemory(Options options) {
-        Environment environment =
-                Environment.real(new MemoryFileSystem(), "memory", options.resources());
-        return open(environment, Path.of("in-memory"), options);
+        MemoryFileSystem fileSystem = new MemoryFileSystem();
+        Environment environment = Environment.real(fileSystem, "memory", options.resources());
+        return open(
+                environment,
+                Path.of("in-memory"),
+                withSmallFiles(options, fileSystem.deviceBytes()));
+    }
+
+    private static Options withSmallFiles(Options options, long deviceBytes) {
+        long budget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
+        long fileBytes =
+                Math.max(MEMORY_FILE_BYTES_MIN, Long.highestOneBit(budget / GARBAGE_FILES));
+        return new Options(
+                options.durability(),
+                options.syncInterval(),
+                Math.min(options.segmentBytes(), fileBytes),
+                options.memoryBudget(),
+                Math.min(options.tableBytes(), fileBytes),
+                options.valueSeparationBytes(),
+                options.compression(),
+                options.freeSpaceFloor(deviceBytes),
+                options.stallTimeout(),
+                options.eventListener(),
+                options.resources());
     }
 
     /** Opens the store in a directory of any file system. */
@@ -171,26 +200,12 @@ public final class StoreOpener {
 
     private Manifest openManifest(Directory directory) throws IOException {
         Manifest recovered = Manifest.recover(directory);
-        Optional<String> other =
-                directory.list().stream()
-                        .filter(
-                                name ->
-                                        SegmentFiles.number(name).isPresent()
-                                                || SegmentFiles.valuesNumber(name).isPresent()
-                                                || TableFiles.number(name).isPresent())
-                        .findFirst();
         if (recovered == null) {
-            if (other.isPresent()) {
-                throw new LogKVException.Corruption(
-                        ManifestFiles.name(1),
-                        0,
-                        "the manifest, which lists the other files of the store, is missing; %s is there"
-                                .formatted(other.get()));
-            }
+            StoredManifest.checkNotLost(directory);
             long hashSeed = environment.random().nextLong();
             return Manifest.create(directory, newStoreId(), hashSeed);
         }
-        if (other.isEmpty()) {
+        if (StoredManifest.anyDataFile(directory).isEmpty()) {
             beginAgain(directory, recovered);
         }
         return recovered;

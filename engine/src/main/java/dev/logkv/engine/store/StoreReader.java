@@ -7,6 +7,7 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.ValueSettings;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.log.LogFollower;
 import dev.logkv.engine.log.Segment;
@@ -34,12 +35,20 @@ final class StoreReader {
 
     private final StoreParts parts;
     private final Manifest manifest;
+    private final MappedFiles files;
+
+    /** As the caller gave it: a symbolic link in it may be changed. */
+    private final Path path;
+
     private Followed followed;
 
     /** Whether the log has to be read again from where it begins. */
     private boolean isBroken;
 
-    private StoreReader(StoreParts parts, Manifest manifest, Followed followed) {
+    private StoreReader(
+            StoreParts parts, Manifest manifest, MappedFiles files, Path path, Followed followed) {
+        this.files = files;
+        this.path = path;
         this.parts = parts;
         this.manifest = manifest;
         this.followed = followed;
@@ -117,7 +126,7 @@ final class StoreReader {
             LogReach reach = LogReach.of(directory);
             return LiveManifest.read(
                     directory,
-                    stored -> open(environment, options, events, directory, stored, reach));
+                    stored -> open(environment, options, events, path, directory, stored, reach));
         } catch (Throwable failure) {
             Cleanup.after(failure, directory::close);
             throw failure;
@@ -128,6 +137,7 @@ final class StoreReader {
             Environment environment,
             Options options,
             Events events,
+            Path path,
             Directory directory,
             StoredManifest stored,
             LogReach reach)
@@ -135,6 +145,8 @@ final class StoreReader {
         Manifest manifest = Manifest.forReading(directory, stored);
         Residency residency =
                 new Residency(directory, Runtime.getRuntime().maxMemory() + options.memoryBudget());
+        MappedFiles files = new MappedFiles(directory);
+        files.check(manifest.version());
         TableSet tables = TableSet.open(directory, manifest, residency);
         try {
             Followed followed = Followed.open(directory, manifest, environment, options);
@@ -152,7 +164,9 @@ final class StoreReader {
                                         tables,
                                         true)
                                 .assemble(followed.log().recovered(), followed.indexes());
-                return new StoreReader(parts, manifest, followed);
+                StoreReader reader = new StoreReader(parts, manifest, files, path, followed);
+                reader.show(); // installs the guard against recycled segments
+                return reader;
             } catch (Throwable failure) {
                 Cleanup.after(failure, followed::close);
                 throw failure;
@@ -169,26 +183,41 @@ final class StoreReader {
 
     /** Shows what the store has by now. */
     synchronized void refresh() throws IOException {
+        checkPath();
         LogReach reach = LogReach.of(parts.directory());
         LiveManifest.read(
                 parts.directory(),
                 stored -> {
                     parts.health().checkOpen();
                     manifest.follow(stored);
+                    parts.directory().share();
+                    files.check(stored.version());
                     parts.tables().openListed();
                     readOn();
                     reach.check(followed.log().lastNumber());
+                    if (followed.log().nextSequence() <= parts.state().visibleSequence()) {
+                        throw StoredManifest.replaced(stored.name()); // by an older copy
+                    }
                     show();
+                    files.forgetUnlisted();
                     return stored;
                 });
     }
 
+    private void checkPath() throws IOException {
+        FileSystem fileSystem = parts.environment().fileSystem();
+        if (!fileSystem.realPath(path).equals(fileSystem.realPath(parts.directory().path()))) {
+            throw new IOException(path + " now refers to another directory: open the store again");
+        }
+    }
+
     private void readOn() throws IOException {
         long first = manifest.version().log().number();
+        isBroken = isBroken || !followed.log().continues(manifest.version().log());
         if (!isBroken) {
             isBroken = true; // in case this fails half-way
             followed.log().readOn();
-            isBroken = followed.log().isUnbegun() || followed.log().lastNumber() < first;
+            isBroken = false;
         }
         if (isBroken) {
             Followed before = followed;

@@ -63,7 +63,8 @@ public final class LiveManifest {
      */
     public static void share(Directory directory) throws IOException {
         if (StoredManifest.newestNumber(directory) == 0) {
-            throw noStore(directory);
+            newest(directory); // throws, unless the listing only missed a manifest that was being
+            // rolled
         }
         directory.share();
     }
@@ -89,6 +90,9 @@ public final class LiveManifest {
         for (int look = 1; ; look++) {
             try {
                 StoredManifest found = StoredManifest.newest(directory);
+                if (found == null) {
+                    StoredManifest.checkNotLost(directory);
+                }
                 if (found == null || isNew(found.version(), directory)) {
                     throw noStore(directory);
                 }

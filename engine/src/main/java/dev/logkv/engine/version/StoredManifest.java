@@ -3,7 +3,10 @@ package dev.logkv.engine.version;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.table.TableFiles;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -91,8 +94,42 @@ public record StoredManifest(
         if (!storeId.equals(openedId)
                 || hashSeed != openedHashSeed
                 || !version.branch().equals(openedBranch)) {
-            throw new LogKVException.Corruption(
-                    name(), 0, "another store has taken the place of this one: open it anew");
+            throw replaced(name());
         }
+    }
+
+    /**
+     * Returns the error for a reader that finds a file of another store, or of a copy of its own.
+     */
+    public static LogKVException.Corruption replaced(String file) {
+        return new LogKVException.Corruption(
+                file, 0, "another store has taken the place of this one: open it anew");
+    }
+
+    /**
+     * Checks that a directory without a manifest has no data either.
+     *
+     * @throws LogKVException.Corruption if it has
+     */
+    public static void checkNotLost(Directory directory) throws IOException {
+        Optional<String> data = anyDataFile(directory);
+        if (data.isPresent()) {
+            throw new LogKVException.Corruption(
+                    ManifestFiles.name(1),
+                    0,
+                    "the manifest, which lists the other files of the store, is missing; %s is there"
+                            .formatted(data.get()));
+        }
+    }
+
+    /** Returns the name of a segment or table, if there is one. */
+    public static Optional<String> anyDataFile(Directory directory) throws IOException {
+        return directory.list().stream()
+                .filter(
+                        name ->
+                                SegmentFiles.number(name).isPresent()
+                                        || SegmentFiles.valuesNumber(name).isPresent()
+                                        || TableFiles.number(name).isPresent())
+                .findFirst();
     }
 }

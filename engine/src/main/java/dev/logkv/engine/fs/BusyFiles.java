@@ -1,0 +1,82 @@
+package dev.logkv.engine.fs;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Deletes and replaces files that readers are using, under Windows' rules: a mapped file can be
+ * renamed but not deleted, and an open one cannot be replaced. Thread-safe.
+ */
+final class BusyFiles {
+
+    /** Of a file that waits to be deleted. On disk: never change. */
+    static final String SUFFIX = ".logkv-deleted";
+
+    /** Files that get replaced, such as holds, are open only for one short read. */
+    private static final int REPLACE_ATTEMPTS = 400;
+
+    private static final long RETRY_NANOS = 5_000_000;
+
+    private final Set<Path> pending = ConcurrentHashMap.newKeySet();
+
+    /** Deletes a file, or else frees its name and leaves it to a later {@link #sweep}. */
+    void delete(Path file) throws IOException {
+        sweep();
+        try {
+            Files.delete(file);
+        } catch (AccessDeniedException e) {
+            pending.add(
+                    Files.move(file, file.resolveSibling(UUID.randomUUID() + SUFFIX), ATOMIC_MOVE));
+        }
+    }
+
+    /** Renames a file atomically, waiting for readers to close the one that it replaces. */
+    static Path replace(Path from, Path to) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return Files.move(from, to, ATOMIC_MOVE);
+            } catch (AccessDeniedException e) {
+                if (attempt == REPLACE_ATTEMPTS) {
+                    throw new IOException(
+                            "cannot replace "
+                                    + to
+                                    + ": another program has it open, or permission is denied",
+                            e);
+                }
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    /** Takes over the files that an earlier writer could not delete. */
+    void adopt(Path directory) {
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+            left.forEach(pending::add);
+        } catch (IOException | DirectoryIteratorException e) {
+            // They only take space, and the next writer tries again.
+        }
+        sweep();
+    }
+
+    /** Deletes the pending files that are no longer mapped. */
+    void sweep() {
+        for (Path file : Set.copyOf(pending)) {
+            try {
+                Files.deleteIfExists(file);
+                pending.remove(file);
+            } catch (IOException e) {
+                // Still mapped.
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.logkv.engine.store;
+
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileStamp;
+import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.SegmentMeta;
+import dev.logkv.engine.version.StoredManifest;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices when a table or value segment of a read-only store is replaced under its name. A plain
+ * copy of a store has the same identity, but gives the same numbers to other files. Not
+ * thread-safe.
+ */
+final class MappedFiles {
+
+    private final Directory directory;
+    private final Map<String, Object> known = new HashMap<>();
+    private final Set<String> listed = new HashSet<>();
+
+    MappedFiles(Directory directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Records the files of a version before they are opened.
+     *
+     * @throws dev.logkv.LogKVException.Corruption if a known name refers to another file
+     */
+    void check(Version version) throws IOException {
+        listed.clear();
+        for (Run run : version.runs()) {
+            for (TableMeta table : run.tables()) {
+                String name = TableFiles.name(table.number());
+                check(name, directory.stamp(name));
+            }
+        }
+        for (SegmentMeta segment : version.segments()) {
+            String name = SegmentFiles.name(segment.id());
+            FileStamp stamp = directory.stamp(name);
+            // Writes through a mapping may update the modification time much later.
+            check(name, stamp == null ? null : stamp.key());
+        }
+    }
+
+    private void check(String name, @Nullable Object found) {
+        listed.add(name);
+        if (found != null && !known.computeIfAbsent(name, _ -> found).equals(found)) {
+            throw StoredManifest.replaced(name);
+        }
+    }
+
+    /** Forgets the files of earlier versions, once the one that was checked last is shown. */
+    void forgetUnlisted() {
+        known.keySet().retainAll(listed);
+    }
+}
