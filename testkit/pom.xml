@@ -37,6 +37,12 @@
             <artifactId>lincheck</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- OtherSystemsTest runs tests in JVMs with another default file system. -->
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- A file system of our own, mounted by a JVM of its own; needs libfuse3 to run. -->
         <dependency>
             <groupId>org.cryptomator</groupId>
