@@ -6,6 +6,7 @@ import dev.logkv.ChangeFeed;
 import dev.logkv.Checkpoint;
 import dev.logkv.Durability;
 import dev.logkv.FeedInfo;
+import dev.logkv.FeedPosition;
 import dev.logkv.FeedStart;
 import dev.logkv.Latencies;
 import dev.logkv.LogKV;
@@ -201,6 +202,18 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     @Override
+    public ChangeFeed changesAfter(FeedPosition position) {
+        refresh();
+        return feeds.resume(null, position);
+    }
+
+    @Override
+    public ChangeFeed changesAfter(String name, FeedPosition position) {
+        refresh();
+        return feeds.resume(name, position);
+    }
+
+    @Override
     public List<FeedInfo> feeds() {
         checkOpen();
         return feeds.list();
@@ -244,7 +257,11 @@ final class Store extends StoreBucket implements LogKV {
 
     @Override
     public void close() {
-        closer.close();
+        try {
+            closer.close();
+        } finally {
+            feeds.close();
+        }
     }
 
     /** For tests. */
