@@ -94,7 +94,9 @@ public interface LogKV extends Bucket, AutoCloseable {
      * {@link #findBucket}.
      *
      * <p>Any number of processes may read. While one does, the writer cannot use files of its log
-     * again, and makes new ones. On Windows a store cannot be read while a process writes to it.
+     * again, and makes new ones. A process that copies the store's files loses the lock that
+     * ensures this; a read of a recycled file then throws {@link LogKVException.Io} until the next
+     * {@link #refresh}.
      *
      * @param options of these, only the memory budget, the event listener and the resources matter
      * @throws LogKVException.Io if there is no store, or it cannot be read
@@ -113,7 +115,11 @@ public interface LogKV extends Bucket, AutoCloseable {
         return inMemory(Options.defaults());
     }
 
-    /** Opens an empty store like {@link #inMemory()}, with the given options. */
+    /**
+     * Opens an empty store like {@link #inMemory()}, with the given options. Segments and tables
+     * are limited to 1/32 of the memory budget (at least 1 MiB), so that garbage is reclaimed
+     * early.
+     */
     static LogKV inMemory(Options options) {
         return StoreOpener.inMemory(options);
     }
@@ -304,7 +310,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * snapshots and transactions that are open stay where they are. Any other store always shows
      * its present state, and this does nothing.
      *
-     * @throws LogKVException if the files cannot be read; it still shows the state from before
+     * @throws LogKVException if the files cannot be read, or were replaced by those of another
+     *     store or an older copy; it still shows the state from before
      */
     default void refresh() {
         throw new UnsupportedOperationException("refresh");

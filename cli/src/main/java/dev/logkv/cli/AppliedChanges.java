@@ -2,7 +2,9 @@ package dev.logkv.cli;
 
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
+import dev.logkv.FeedPosition;
 import dev.logkv.LogKV;
+import dev.logkv.Range;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BatchLine;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,12 @@ final class AppliedChanges {
 
     private static final byte[] KEY = "sequence".getBytes(StandardCharsets.UTF_8);
     private static final byte[] STORE_KEY = "store".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] POSITION_KEY = "position".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] PARTIAL_KEY = "partial".getBytes(StandardCharsets.UTF_8);
+
+    // Values of PARTIAL_KEY. On disk: never change.
+    private static final String SNAPSHOT = "snapshot";
+    private static final String LOAD = "bulk load";
 
     private final LogKV db;
 
@@ -33,6 +41,15 @@ final class AppliedChanges {
     /** Which store the changes come from that are being read, once a line has said so. */
     private @Nullable String source;
 
+    /** Of the last batch, if that came with one. */
+    private @Nullable FeedPosition position;
+
+    /** What the copy has only a part of, or null. */
+    private @Nullable String partial;
+
+    /** Whether the last batch cleared the copy. */
+    private boolean isCleared;
+
     AppliedChanges(LogKV db) {
         this.db = db;
         Bucket bucket = db.findBucket(BUCKET);
@@ -40,6 +57,9 @@ final class AppliedChanges {
         String stored = text(bucket, KEY);
         this.sequence = stored == null ? 0 : Long.parseLong(stored);
         this.store = text(bucket, STORE_KEY);
+        this.partial = text(bucket, PARTIAL_KEY);
+        String exact = text(bucket, POSITION_KEY);
+        this.position = exact == null ? null : FeedPosition.parse(exact);
     }
 
     private static @Nullable String text(@Nullable Bucket bucket, byte[] key) {
@@ -47,9 +67,20 @@ final class AppliedChanges {
         return value == null ? null : new String(value, StandardCharsets.UTF_8);
     }
 
-    /** Returns the sequence number of the last operation, in the other store. */
-    long sequence() {
-        return sequence;
+    /** Returns the value of {@code changes --from} that continues this copy. */
+    String last() {
+        if (position != null && position.sequence() == sequence) { // older releases leave it stale
+            return position.toString();
+        }
+        return sequence == 0 ? FeedStartConverter.ALL : Long.toString(sequence);
+    }
+
+    /** Returns why the copy is in no state that the other store ever had, or null. */
+    @Nullable String incompleteness() {
+        return partial == null
+                ? null
+                : "the input ends inside a %s, so the copy is incomplete; continue with 'changes --from %s'"
+                        .formatted(partial, last());
     }
 
     /**
@@ -72,6 +103,12 @@ final class AppliedChanges {
                     "these changes are of store %s, and this is a copy of %s; begin again with 'changes --from all'"
                             .formatted(source, store));
         }
+        if (isPlain && lacksPiecesBefore(commit.position())) {
+            throw BadRecordException.finalAt(
+                    place,
+                    "these changes start inside a bulk load whose earlier pieces are missing; continue with 'changes --from %s'"
+                            .formatted(last()));
+        }
         if (!isSnapshot && commit.after() > sequence) {
             throw BadRecordException.finalAt(
                     place,
@@ -87,23 +124,42 @@ final class AppliedChanges {
                 || (commit.isContinued() && commit.sequence() == sequence);
     }
 
-    /** Adds to a batch how far the store is after it. */
-    void add(BatchLine.Commit commit, Batch batch) {
-        if (commit.sequence() > 0 && !commit.isContinued()) {
-            byte[] text = Long.toString(commit.sequence()).getBytes(StandardCharsets.UTF_8);
-            batch.put(db.bucket(BUCKET), KEY, text);
-            if (source != null && !source.equals(store)) {
-                batch.put(db.bucket(BUCKET), STORE_KEY, source.getBytes(StandardCharsets.UTF_8));
-            }
-        }
+    /** The pieces of a load share one number, so only positions show a gap between them. */
+    private boolean lacksPiecesBefore(@Nullable FeedPosition start) {
+        return start != null
+                && start.isInsideLoad()
+                && start.sequence() >= sequence
+                && (position == null || position.compareTo(start) < 0);
     }
 
-    /** Is told that such a batch is stored. */
-    void stored(BatchLine.Commit commit) {
-        if (commit.sequence() > 0 && !commit.isContinued()) {
-            sequence = commit.sequence();
-            store = source == null ? store : source;
+    /** Adds to a batch how far the store is after it. If writing that fails, discard this. */
+    void add(BatchLine.Commit commit, Batch batch) {
+        boolean endsEmptySnapshot = isCleared && commit.store() != null;
+        if (commit.sequence() == 0 && !commit.isContinued() && !endsEmptySnapshot) {
+            return;
         }
+        if (!commit.isContinued()) {
+            sequence = commit.sequence();
+            update(batch, KEY, null, sequence);
+        }
+        store = update(batch, STORE_KEY, store, source == null ? store : source);
+        position = update(batch, POSITION_KEY, position, commit.position());
+        partial = update(batch, PARTIAL_KEY, partial, commit.isContinued() ? LOAD : null);
+    }
+
+    /** Adds a value to a batch if it has changed, and returns it. */
+    private <T> @Nullable T update(Batch batch, byte[] key, @Nullable T old, @Nullable T value) {
+        if (value == null && old != null) {
+            batch.delete(db.bucket(BUCKET), key);
+        } else if (value != null && !value.equals(old)) {
+            batch.put(db.bucket(BUCKET), key, value.toString().getBytes(StandardCharsets.UTF_8));
+        }
+        return value;
+    }
+
+    /** Is told that a batch is stored, and whether it cleared the copy. */
+    void stored(boolean isClear) {
+        isCleared = isClear;
     }
 
     /**
@@ -119,9 +175,15 @@ final class AppliedChanges {
         }
     }
 
-    /** Is told that the store is empty, and about to become a copy. */
-    void cleared() {
-        db.bucket(BUCKET);
+    /** Records that the store is about to be emptied, and is incomplete from now on. */
+    void beginSnapshot() {
+        Bucket bucket = db.bucket(BUCKET);
+        db.write(
+                batch -> {
+                    batch.deleteRange(bucket, Range.all());
+                    partial = update(batch, PARTIAL_KEY, null, SNAPSHOT);
+                });
+        position = null;
         isCopy = true;
         sequence = 0;
         store = null;

@@ -17,12 +17,15 @@ import picocli.CommandLine.ParentCommand;
                     + " batch that comes again does nothing. If one is missing, nothing more is"
                     + " stored, and the exit code is 5.",
             "What 'logkv changes' prints first without --from replaces everything in this store."
+                    + " If the input ends inside that part, or inside a bulk load, the copy is"
+                    + " incomplete and the exit code is 5."
         },
         footer = {
             "",
             "Examples:",
             "  logkv changes data --follow | logkv apply copy",
-            "  logkv changes a --name b --from $(logkv apply b --last) | logkv apply b"
+            "  logkv changes a --name b --positions --from $(logkv apply b --last) |",
+            "    logkv apply b"
         })
 final class ApplyCommand implements Callable<Integer> {
 
@@ -41,7 +44,7 @@ final class ApplyCommand implements Callable<Integer> {
             names = "--last",
             description =
                     "Only print the number of the last batch that this store has, for 'logkv changes"
-                            + " --from'.")
+                            + " --from'; its position, if it came with one.")
     private boolean last;
 
     @Mixin private SyncArgument sync;
@@ -67,8 +70,7 @@ final class ApplyCommand implements Callable<Integer> {
             return FeedStartConverter.ALL;
         }
         try (Stores.Session session = store.openToRead()) {
-            long sequence = new AppliedChanges(session.db()).sequence();
-            return sequence == 0 ? FeedStartConverter.ALL : Long.toString(sequence);
+            return new AppliedChanges(session.db()).last();
         }
     }
 }

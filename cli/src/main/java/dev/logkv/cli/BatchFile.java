@@ -69,6 +69,16 @@ final class BatchFile {
                     "%s: %s; nothing of its batch is stored; batches stored before it: %s"
                             .formatted(file, e.getMessage(), Figures.count(writer.batches())));
         }
+        String problem = writer.incompleteness();
+        if (problem != null) {
+            streams.checkInterrupted(); // Ctrl-C also ends the other side of a pipe
+            throw CommandFailure.badInput(file + ": " + problem);
+        }
+        if (writer.hasCutBatch()) {
+            streams.say(
+                    file
+                            + ": the last batch has no commit line and was not stored; 'apply --last' says where to continue");
+        }
     }
 
     private void report(BatchWriter writer, long nanos) {

@@ -94,6 +94,9 @@ final class BatchWriter {
         } else if (alone != null) {
             clear();
         }
+        if (applied != null) {
+            changes.forEach(change -> db.bucket(change.bucket())); // the other store has them all
+        }
         db.write(
                 batch -> {
                     changes.forEach(change -> Changes.add(change, db, batch));
@@ -106,7 +109,7 @@ final class BatchWriter {
             db.sync();
         }
         if (applied != null) {
-            applied.stored(end);
+            applied.stored(alone instanceof BatchLine.Clear);
         }
         if (!isEmpty) {
             operations += alone == null ? changes.size() : 1;
@@ -117,13 +120,24 @@ final class BatchWriter {
     private void clear() {
         if (applied != null) {
             applied.checkReplaceable();
+            applied.beginSnapshot();
+        } else {
+            db.dropBucket(AppliedChanges.BUCKET); // first: nothing is certain from here on
         }
-        db.dropBucket(AppliedChanges.BUCKET); // first: nothing is certain from here on
-        db.bucketNames().forEach(db::dropBucket);
+        db.bucketNames().stream()
+                .filter(name -> !name.equals(AppliedChanges.BUCKET))
+                .forEach(db::dropBucket);
         db.deleteRange(Range.all());
-        if (applied != null) {
-            applied.cleared();
-        }
+    }
+
+    /** Returns why the store is an incomplete copy after {@link #run}, or null. */
+    @Nullable String incompleteness() {
+        return applied == null ? null : applied.incompleteness();
+    }
+
+    /** Returns whether {@link #run} left out a last batch that had no commit line. */
+    boolean hasCutBatch() {
+        return applied != null && (alone != null || !changes.isEmpty());
     }
 
     /** Returns how many operations were applied. */

@@ -2,8 +2,10 @@ package dev.logkv.cli;
 
 import dev.logkv.ChangeFeed;
 import dev.logkv.FeedLost;
+import dev.logkv.FeedPosition;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.cli.console.Figures;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +25,14 @@ import picocli.CommandLine.ParentCommand;
                     + " was written.",
             "With --name the next call goes on where this one has ended, and the store keeps its log"
                     + " until then: up to 1 GiB, and for seven days. If it could not keep all, the"
-                    + " exit code is 4, and '--from all' begins again."
+                    + " exit code is 4, and '--from all' begins again. A name has one consumer at a time."
         },
         footer = {
             "",
             "Examples:",
             "  logkv changes data --follow | logkv apply copy",
-            "  logkv changes a --name b --from $(logkv apply b --last) | logkv apply b",
+            "  logkv changes a --name b --positions --from $(logkv apply b --last) |",
+            "    logkv apply b",
             "  logkv changes data --name audit --from now >> audit.jsonl",
             "  logkv changes data --name audit --drop"
         })
@@ -47,10 +50,18 @@ final class ChangesCommand implements Callable<Integer> {
             converter = FeedStartConverter.class,
             description =
                     "Where to begin: 'all' for what the store has and what comes then, 'now', 'oldest'"
-                            + " for the oldest change that is left, or the number of a commit line, to"
+                            + " for the oldest change that is left, or the number or position"
+                            + " of a commit line, to"
                             + " go on after it. A known name goes on where it was, unless this is"
-                            + " 'all' or a number. Default: all.")
-    private @Nullable FeedStart from;
+                            + " 'all', a number or a position. Default: all.")
+    private FeedStartConverter.@Nullable From from;
+
+    @Option(
+            names = "--positions",
+            description =
+                    "Add a position to commit lines. Unlike a number, it resumes inside a bulk load"
+                            + " and is refused by any other store. Implied by a position in --from.")
+    private boolean positions;
 
     @Option(names = "--follow", description = "Go on until Ctrl-C, as more is written.")
     private boolean follow;
@@ -65,8 +76,14 @@ final class ChangesCommand implements Callable<Integer> {
         }
         try (Stores.Session session = store.openToRead();
                 ChangeFeed feed = open(session.db())) {
-            long after = from instanceof FeedStart.After(long sequence) ? sequence : 0;
-            PrintedChanges printed = new PrintedChanges(main.streams(), session.db(), feed, after);
+            long after = start() instanceof FeedStart.After(long sequence) ? sequence : 0;
+            PrintedChanges printed =
+                    new PrintedChanges(
+                            main.streams(),
+                            session.db(),
+                            feed,
+                            after,
+                            positions || position() != null);
             try (var end =
                     new OrderlyEnd(
                             main.streams(),
@@ -83,36 +100,60 @@ final class ChangesCommand implements Callable<Integer> {
         if (name == null) {
             return PrintedChanges.Acknowledgement.NONE;
         }
-        return from instanceof FeedStart.After || from instanceof FeedStart.WithSnapshot
+        return start() instanceof FeedStart.After || start() instanceof FeedStart.WithSnapshot
                 ? PrintedChanges.Acknowledgement.LATE
                 : PrintedChanges.Acknowledgement.ALL;
     }
 
+    private @Nullable FeedStart start() {
+        return from == null ? null : from.start();
+    }
+
+    private @Nullable FeedPosition position() {
+        return from == null ? null : from.position();
+    }
+
     private ChangeFeed open(LogKV db) {
-        FeedStart start = from == null ? FeedStart.snapshot() : from;
+        FeedPosition position = position();
+        if (position != null) {
+            return name == null ? db.changesAfter(position) : db.changesAfter(name, position);
+        }
+        FeedStart start = from == null ? FeedStart.snapshot() : from.start();
         if (name == null) {
             return db.changes(start);
         }
-        if (from instanceof FeedStart.WithSnapshot) {
+        if (start instanceof FeedStart.After after) {
+            return resume(db, name, after);
+        }
+        if (start() instanceof FeedStart.WithSnapshot) {
+            checkUnused(db, name);
             db.dropFeed(name);
-        } else if (from instanceof FeedStart.After(long sequence)) {
-            return goOn(db, name, sequence);
         }
         return db.changes(name, start);
     }
 
-    /** Opens a feed that has what comes after a place, and perhaps some of what came before. */
-    private static ChangeFeed goOn(LogKV db, String name, long after) {
-        if (after > db.stats().sequence()) {
-            db.changes(FeedStart.after(after)).close(); // says what is wrong with the number
+    /** Throws if another consumer has the feed open: dropping it would erase its position. */
+    private static void checkUnused(LogKV db, String name) {
+        try {
+            db.changes(name, FeedStart.snapshot()).close();
+        } catch (FeedLost | LogKVException.Corruption e) {
+            // The name was free, and dropping the feed is the remedy for both.
         }
-        ChangeFeed feed = db.changes(name, FeedStart.after(after));
-        if (feed.sequence() <= after) {
-            return feed;
+    }
+
+    /** Opens a feed after a number, wherever the name was acknowledged. */
+    private static ChangeFeed resume(LogKV db, String name, FeedStart.After start) {
+        try (ChangeFeed unnamed = db.changes(start)) {
+            try {
+                db.changes(name, start).close(); // throws for a feed of another store
+            } catch (FeedLost lost) {
+                // Acknowledgements lag, so the consumer may already have all that is gone.
+                if (lost.firstSequence() > start.sequence() + 1) {
+                    throw lost;
+                }
+            }
+            return db.changesAfter(name, unnamed.position());
         }
-        feed.close();
-        db.dropFeed(name);
-        return db.changes(name, FeedStart.after(after));
     }
 
     private int drop() {

@@ -5,6 +5,7 @@ import dev.logkv.Change;
 import dev.logkv.ChangeBatch;
 import dev.logkv.ChangeFeed;
 import dev.logkv.Cursor;
+import dev.logkv.FeedPosition;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Prints what a feed returns, and says what is done with. For one thread. */
 final class PrintedChanges {
@@ -52,8 +54,10 @@ final class PrintedChanges {
     /** Up to this sequence number everything was printed. */
     private long printed;
 
-    /** Up to this sequence number whoever reads has said that he has everything; then 0. */
-    private long had;
+    /** Whether the reader has said how far it is. */
+    private final boolean isResumed;
+
+    private final boolean hasPositions;
 
     /** What is acknowledged next, if that is done late, and how much had been printed then. */
     private long markSequence;
@@ -64,13 +68,15 @@ final class PrintedChanges {
 
     /**
      * @param after whoever reads has everything up to this sequence number
+     * @param hasPositions whether commit lines include the feed's position
      */
-    PrintedChanges(Streams streams, LogKV db, ChangeFeed feed, long after) {
+    PrintedChanges(Streams streams, LogKV db, ChangeFeed feed, long after, boolean hasPositions) {
         this.streams = streams;
         this.db = db;
         this.feed = feed;
         this.lines = new BatchLineWriter(streams.out());
-        this.had = after;
+        this.isResumed = after > 0 || feed.position().isInsideLoad();
+        this.hasPositions = hasPositions;
         this.printed = Math.max(after, feed.sequence());
         this.markSequence = feed.sequence();
     }
@@ -92,9 +98,8 @@ final class PrintedChanges {
                 print(snapshot);
                 commit(snapshot.sequence(), snapshot.sequence(), false);
                 snapshot.close();
-            } else if (had > 0) {
-                lines.commit(0, 0, false, db.storeId()); // for a copy, also if nothing else comes
-                isStoreNamed = true;
+            } else if (isResumed) {
+                commit(0, 0, false); // for a copy, also if nothing else comes
             }
             printChanges(acknowledgement, follow);
         } catch (IOException e) {
@@ -106,16 +111,14 @@ final class PrintedChanges {
         long acknowledged = System.nanoTime();
         while (true) {
             ChangeBatch batch = feed.next();
-            if (had > 0 && acknowledgement == Acknowledgement.LATE && feed.sequence() >= had) {
-                feed.acknowledge(had);
-                had = 0;
-            }
             if (batch != null && isNew(batch)) {
+                printCreatedBuckets(batch.changes());
                 print(batch);
                 commit(batch.sequence(), printed, batch.isContinued());
                 printed = batch.isContinued() ? printed : batch.sequence();
             } else if (batch == null && feed.sequence() > printed) {
-                commit(feed.sequence(), printed, false); // as for a bucket that was created
+                printCreatedBuckets(List.of());
+                commit(feed.sequence(), printed, false);
                 printed = feed.sequence();
             }
             boolean isOver = streams.isInterrupted() || (batch == null && !follow);
@@ -139,8 +142,31 @@ final class PrintedChanges {
 
     /** The first of these lines says which store the numbers are of. */
     private void commit(long sequence, long after, boolean isContinued) throws IOException {
-        lines.commit(sequence, after, isContinued, isStoreNamed ? null : db.storeId());
+        commit(sequence, after, isContinued, hasPositions ? feed.position() : null);
+    }
+
+    private void commit(
+            long sequence, long after, boolean isContinued, @Nullable FeedPosition position)
+            throws IOException {
+        lines.commit(sequence, after, isContinued, isStoreNamed ? null : db.storeId(), position);
         isStoreNamed = true;
+    }
+
+    /** Prints the new buckets that the next changes do not mention anyway. */
+    private void printCreatedBuckets(List<Change> next) throws IOException {
+        boolean isPrinted = false;
+        for (String name : feed.createdBuckets()) {
+            if (!name.equals(AppliedChanges.BUCKET)
+                    && next.stream().noneMatch(change -> change.bucket().equals(name))) {
+                lines.bucket(name);
+                isPrinted = true;
+            }
+        }
+        if (isPrinted && !next.isEmpty() && next.getFirst() instanceof Change.DropBucket) {
+            // A drop must be alone in its batch. Any number before its own resumes with it.
+            commit(feed.sequence() - 1, printed, false, null);
+            printed = feed.sequence() - 1;
+        }
     }
 
     /** A piece of a load has the number of what came before it. */
@@ -200,7 +226,10 @@ final class PrintedChanges {
                     streams.checkInterrupted();
                 }
             }
-            if (count % BATCH_ENTRIES != 0) {
+            if (count == 0 && !name.isEmpty()) {
+                lines.bucket(name);
+                lines.commit();
+            } else if (count % BATCH_ENTRIES != 0) {
                 lines.commit();
             }
         }

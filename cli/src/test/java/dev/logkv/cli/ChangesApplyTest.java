@@ -3,7 +3,9 @@ package dev.logkv.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.ChangeFeed;
 import dev.logkv.Durability;
+import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.cli.console.Streams;
@@ -13,6 +15,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -120,12 +123,108 @@ class ChangesApplyTest {
         assertThat(changes.out()).contains("\"more\":true");
         String firstPiece = changes.out().substring(0, changes.out().indexOf("\"more\"") + 13);
 
-        assertThat(Cli.runWithInput(firstPiece.getBytes(UTF_8), "apply", copy).exitCode()).isZero();
+        assertThat(Cli.runWithInput(firstPiece.getBytes(UTF_8), "apply", copy).exitCode())
+                .isEqualTo(ExitCodes.BAD_INPUT);
         assertThat(last()).isEqualTo(before);
         apply(changes);
         assertCopied();
         apply(changes);
         assertCopied();
+    }
+
+    @Test
+    void snapshotThatIsCut_failsUntilTheCopyIsComplete() {
+        Cli.Result all = changes();
+
+        Cli.Result cut = applyText(all.out().substring(0, all.out().lastIndexOf('{')));
+
+        assertThat(cut.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
+        assertThat(cut.err()).contains("the copy is incomplete", "--from all");
+        assertThat(applyText("").exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
+        apply(all);
+    }
+
+    @Test
+    void snapshotOfAnEmptyStore_isComplete() {
+        store = temp.resolve("empty");
+        LogKV.open(store).close();
+
+        apply(changes());
+    }
+
+    @Test
+    void emptyBuckets_areCopied_fromSnapshotAndLog() {
+        try (LogKV db = LogKV.open(store)) {
+            db.bucket("in snapshot");
+            db.bucket("dropped");
+            apply(changes("--name", "copy"));
+            db.bucket("before put");
+            db.put(new byte[1], new byte[1]);
+            db.bucket("before drop");
+            db.dropBucket("dropped");
+            db.bucket("only deletes").delete(new byte[1]);
+            db.bucket("last");
+        }
+
+        apply(changes("--name", "copy"));
+
+        try (LogKV db = LogKV.openReadOnly(copy)) {
+            assertThat(db.bucketNames())
+                    .containsExactlyInAnyOrder(
+                            ".applied",
+                            "in snapshot",
+                            "before put",
+                            "before drop",
+                            "only deletes",
+                            "last");
+        }
+    }
+
+    @Test
+    void position_resumesInsideALoad_onlyAfterItsEarlierPieces() {
+        apply(changes("--name", "copy", "--positions"));
+        try (LogKV db = LogKV.open(store)) {
+            db.load(
+                    load -> {
+                        load.put("large".getBytes(UTF_8), "x".repeat(1 << 20).getBytes(UTF_8));
+                        load.put("small".getBytes(UTF_8), new byte[1]);
+                    });
+        }
+        String all = changes("--from", last()).out();
+        String firstPiece = all.substring(0, all.indexOf('\n', all.indexOf("\"more\"")) + 1);
+        String inside = all.substring(firstPiece.lastIndexOf("p1:"), all.indexOf("\",\"more"));
+        Cli.Result rest = changes("--name", "copy", "--from", inside);
+
+        assertThat(rest.out()).contains("small").doesNotContain("large");
+        assertThat(applyText(rest.out()).err()).contains("earlier pieces are missing");
+        assertThat(applyText(firstPiece).err()).contains("inside a bulk load", inside);
+        assertThat(apply(rest).out()).startsWith("1 operations");
+        assertThat(Cli.run("changes", copy, "--from", inside).err()).contains("belongs to store");
+    }
+
+    @Test
+    void nameInUse_isRefused_andNotDropped() {
+        try (LogKV db = LogKV.open(store);
+                ChangeFeed _ = db.changes("copy", FeedStart.now())) {
+            assertThat(changes("--name", "copy", "--from", "all").err())
+                    .contains("feed 'copy' is already open");
+            assertThat(db.feeds()).hasSize(1);
+        }
+    }
+
+    @Test
+    void copyThatHasEverything_resumes_althoughItsNameLagsAndIsLost() {
+        long had;
+        try (LogKV db = LogKV.open(store);
+                ChangeFeed feed = db.changes("copy", FeedStart.now())) {
+            feed.keep(0, Duration.ZERO);
+            db.put(new byte[1], new byte[1]);
+            had = db.stats().sequence();
+            db.flush();
+            db.put("later".getBytes(UTF_8), new byte[1]);
+        }
+
+        assertThat(changes("--name", "copy", "--from", Long.toString(had)).out()).contains("later");
     }
 
     @Test
@@ -168,8 +267,10 @@ class ChangesApplyTest {
     void batchWithoutItsEnd_isNotApplied() {
         String cut = "{\"op\":\"put\",\"key\":\"z\",\"value\":\"z\"}\n";
 
-        assertThat(Cli.runWithInput(cut.getBytes(UTF_8), "apply", copy).exitCode()).isZero();
+        Cli.Result result = applyText(cut);
 
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.err()).contains("no commit line");
         assertThat(Cli.run("scan", copy).out()).isEmpty();
     }
 
@@ -246,6 +347,10 @@ class ChangesApplyTest {
     private void write(String batches) {
         assertThat(Cli.runWithInput(batches.getBytes(UTF_8), "write", store, "-").exitCode())
                 .isZero();
+    }
+
+    private Cli.Result applyText(String lines) {
+        return Cli.runWithInput(lines.getBytes(UTF_8), "apply", copy);
     }
 
     private Cli.Result apply(Cli.Result changes) {

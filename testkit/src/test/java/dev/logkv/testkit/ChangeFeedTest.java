@@ -20,7 +20,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +48,28 @@ class ChangeFeedTest {
     @AfterEach
     void close() {
         db.close();
+    }
+
+    @Test
+    void threadsThatShareAFeed_getEachBatchOnce() {
+        try (ChangeFeed feed = db.changes("shared", FeedStart.now())) {
+            for (int i = 0; i < 2_000; i++) {
+                db.put(bytes("k" + i), bytes(""), Durability.BUFFERED);
+            }
+            db.sync();
+
+            List<CompletableFuture<List<String>>> drains =
+                    IntStream.range(0, 4)
+                            .mapToObj(
+                                    _ ->
+                                            CompletableFuture.supplyAsync(
+                                                    () -> words(feed), Thread.ofPlatform()::start))
+                            .toList();
+
+            assertThat(drains.stream().flatMap(drain -> drain.join().stream()))
+                    .hasSize(2_000)
+                    .doesNotHaveDuplicates();
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.Change;
+import dev.logkv.FeedPosition;
 import org.jspecify.annotations.Nullable;
 
 /** A line of a file of batches. {@link BatchReader} says how each is written. */
@@ -19,11 +20,17 @@ public sealed interface BatchLine {
      * @param after up to this number everything came before; 0 if that is not said
      * @param isContinued whether the next batch has more of the same bulk load
      * @param store which store this and what follows comes from, or null if that is not said
+     * @param position of the feed after this batch, or null if that is not said
      */
-    record Commit(long sequence, long after, boolean isContinued, @Nullable String store)
+    record Commit(
+            long sequence,
+            long after,
+            boolean isContinued,
+            @Nullable String store,
+            @Nullable FeedPosition position)
             implements BatchLine {
 
         /** Of a batch that comes from no store. */
-        public static final Commit PLAIN = new Commit(0, 0, false, null);
+        public static final Commit PLAIN = new Commit(0, 0, false, null, null);
     }
 }

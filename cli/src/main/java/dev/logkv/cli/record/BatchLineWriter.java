@@ -1,6 +1,7 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.Change;
+import dev.logkv.FeedPosition;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
 import java.io.ByteArrayOutputStream;
@@ -49,6 +50,15 @@ public final class BatchLineWriter {
                 });
     }
 
+    /**
+     * Writes that a bucket exists, as the deletion of an empty range in it. Readers reject unknown
+     * operations, and this one is harmless to those that do not know its meaning.
+     */
+    public void bucket(String name) throws IOException {
+        byte[] bound = {'-'};
+        change(new Change.DeleteRange(name, Range.of(bound, bound)));
+    }
+
     /** Writes that everything goes that was there before. Alone in its batch. */
     public void clear() throws IOException {
         line(json -> begin(json, "clear", ""));
@@ -66,8 +76,14 @@ public final class BatchLineWriter {
      * @param after up to this sequence number everything was written before it
      * @param isContinued whether the next batch has more of the same bulk load
      * @param store which store all comes from, or null if that was said before
+     * @param position of the feed after the batch, or null to omit it
      */
-    public void commit(long sequence, long after, boolean isContinued, @Nullable UUID store)
+    public void commit(
+            long sequence,
+            long after,
+            boolean isContinued,
+            @Nullable UUID store,
+            @Nullable FeedPosition position)
             throws IOException {
         line(
                 json -> {
@@ -75,6 +91,9 @@ public final class BatchLineWriter {
                     json.writeNumberProperty("after", after);
                     if (store != null) {
                         json.writeStringProperty("store", store.toString());
+                    }
+                    if (position != null) {
+                        json.writeStringProperty("position", position.toString());
                     }
                     if (isContinued) {
                         json.writeBooleanProperty("more", true);

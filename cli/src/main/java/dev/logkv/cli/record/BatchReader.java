@@ -1,6 +1,7 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.Change;
+import dev.logkv.FeedPosition;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
@@ -66,7 +67,20 @@ public final class BatchReader implements Closeable {
 
     private BatchLine takeCommit() throws BadRecordException {
         return new BatchLine.Commit(
-                takeNumber("commit"), takeNumber("after"), takeTrue("more"), takeText("store"));
+                takeNumber("commit"),
+                takeNumber("after"),
+                takeTrue("more"),
+                takeText("store"),
+                takePosition());
+    }
+
+    private @Nullable FeedPosition takePosition() throws BadRecordException {
+        String text = takeText("position");
+        try {
+            return text == null ? null : FeedPosition.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw bad("'position' is not a position that 'logkv changes' printed");
+        }
     }
 
     /** Takes a number that counts operations; 0 for any other, and without one. */

@@ -131,7 +131,8 @@ public final class Checkpointer {
                             try (StoreFile file = source.open(name)) {
                                 made.add(file);
                             }
-                        });
+                        },
+                        () -> {}); // the view is pinned
         return checkpoint(target, end, copies, moment.beganNanos(), moment.syncNanos());
     }
 
@@ -168,7 +169,8 @@ public final class Checkpointer {
                             (name, made) -> {
                                 health.checkOpen();
                                 made.add(stored.file(name));
-                            });
+                            },
+                            stored::checkNotRecycled);
             return checkpoint(target, end, copies, began, stored.forceNanos());
         }
     }

@@ -52,6 +52,12 @@ final class NewStore {
         void copy(String name, FileCopies copies) throws IOException;
     }
 
+    /** Throws if what was copied may be wrong. */
+    @FunctionalInterface
+    interface Check {
+        void run() throws IOException;
+    }
+
     private final Directory source;
     private final Directory target;
     private final FileCopies copies;
@@ -68,6 +74,7 @@ final class NewStore {
      * @param path does not exist, or is empty
      * @param branch which copy it is
      * @param fixed is called for each of these files
+     * @param check is called after all files are copied, before the manifest is written
      * @return what was linked and copied
      */
     static FileCopies make(
@@ -76,7 +83,8 @@ final class NewStore {
             Path path,
             Content content,
             UUID branch,
-            Fixed fixed)
+            Fixed fixed,
+            Check check)
             throws IOException {
         checkApart(fileSystem, source, path);
         try (Directory target = fileSystem.openDirectory(path, source)) {
@@ -85,7 +93,7 @@ final class NewStore {
             checkEmpty(target);
             NewStore store = new NewStore(source, target);
             try {
-                store.copy(content, branch, fixed);
+                store.copy(content, branch, fixed, check);
             } catch (Throwable failure) {
                 for (String name : target.list()) {
                     Cleanup.after(failure, () -> target.delete(name));
@@ -114,7 +122,7 @@ final class NewStore {
         }
     }
 
-    private void copy(Content content, UUID branch, Fixed fixed) throws IOException {
+    private void copy(Content content, UUID branch, Fixed fixed, Check check) throws IOException {
         checkSpace(content);
         for (String name : content.fixed()) {
             fixed.copy(name, copies);
@@ -123,6 +131,7 @@ final class NewStore {
             copies.copied(content.last().writeTo(last, content.end()));
             copies.force(last::force);
         }
+        check.run();
         LostFeeds.mark(
                 target, content.storeId(), LostFeeds.namesIn(source), content.end().millis());
         copies.force(target::sync);

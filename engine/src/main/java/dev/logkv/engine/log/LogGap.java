@@ -65,7 +65,13 @@ public final class LogGap extends IOException {
         if (header.firstSequence() > wanted.nextSequence()) {
             throw new LogGap(wanted, LogPosition.at(header), false);
         }
-        if (header.firstSequence() < wanted.nextSequence()) {
+        long markBytes =
+                header.previousNumber() == wanted.segment()
+                        ? header.previousBytes() - wanted.offset()
+                        : 0;
+        if (header.firstSequence() < wanted.nextSequence()
+                || markBytes < 0
+                || markBytes % RecordFormat.HEADER_BYTES != 0) {
             throw ofReplaced(wanted);
         }
         return LogPosition.at(header);

@@ -3,14 +3,12 @@ package dev.logkv.engine.log;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -231,8 +229,7 @@ final class LogWalk implements AutoCloseable {
 
     /** Returns whether the file is being reused. The writer overwrites its header first. */
     boolean isRecycled() {
-        VarHandle.loadLoadFence();
-        return MappedReads.settled(() -> Envelope.fileNumber(opened.bytes()) != number());
+        return RecycleGuard.isRecycled(opened.bytes(), number());
     }
 
     /** Returns the stamp of the present place; scans the segment if no batch of it was read. */

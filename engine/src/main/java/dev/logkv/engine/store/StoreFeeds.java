@@ -91,6 +91,9 @@ final class StoreFeeds {
                     position.sequence() + 1);
         }
         FeedPoint from = FeedPoint.of(position);
+        if (from.log().segment() > parts.state().view().segments()[0].header().number()) {
+            throw FeedLosses.of(LogGap.ofReplaced(from.log())); // its file may exist, still blank
+        }
         return openWith(
                 name,
                 origin ->
