@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Durability;
+import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -85,6 +87,33 @@ class LoadFaultTest {
 
             fs.faults().clear();
             assertThat(tables()).isEqualTo(before);
+        }
+        fs.assertNothingLeaked();
+    }
+
+    @Test
+    void load_sourceCatchesAFailedPut_storesNothing() {
+        List<LogKVException> caught = new ArrayList<>();
+        Load.Source<RuntimeException> careless =
+                load -> {
+                    fs.faults()
+                            .failFrom(
+                                    Set.of(FileOperation.values()),
+                                    ".*table",
+                                    1,
+                                    Faults.Kind.NO_SPACE);
+                    for (int i = 0; i < 9; i++) {
+                        try {
+                            load.put(bytes("k" + i), new byte[1 << 20]);
+                        } catch (LogKVException e) {
+                            caught.add(e);
+                            fs.faults().clear();
+                        }
+                    }
+                };
+        try (LogKV db = open()) {
+            assertThatThrownBy(() -> db.load(careless)).isIn(caught);
+            assertThat(db.first()).isNull();
         }
         fs.assertNothingLeaked();
     }

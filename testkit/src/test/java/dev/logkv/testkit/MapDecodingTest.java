@@ -9,7 +9,6 @@ import dev.logkv.Codec;
 import dev.logkv.Entry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
-import dev.logkv.Options;
 import dev.logkv.Transaction;
 import java.util.Iterator;
 import java.util.List;
@@ -26,14 +25,11 @@ class MapDecodingTest {
     private static final byte[] KEY = bytes("m");
     private static final byte[] BAD = bytes("bad");
 
-    private final VirtualClock clock = new VirtualClock();
-    private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-    private final LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, clock).db();
+    private final LogKV db = LogKV.inMemory();
 
     @AfterEach
     void close() {
         db.close();
-        fs.close();
     }
 
     @ParameterizedTest

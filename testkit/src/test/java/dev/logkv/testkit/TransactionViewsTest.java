@@ -11,7 +11,6 @@ import dev.logkv.Entry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.Options;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import java.time.Instant;
@@ -32,14 +31,11 @@ class TransactionViewsTest {
 
     private static final byte[] KEY = bytes("a");
 
-    private final VirtualClock clock = new VirtualClock();
-    private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-    private final LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, clock).db();
+    private final LogKV db = LogKV.inMemory();
 
     @AfterEach
     void close() {
         db.close();
-        fs.close();
     }
 
     private ConcurrentNavigableMap<String, Long> map(Transaction transaction) {
@@ -48,15 +44,15 @@ class TransactionViewsTest {
 
     @Test
     void entry_storedAndOwnWrites_haveTheirOwnExpiry() {
-        Instant soon = clock.instant().plusSeconds(5);
+        Instant expiry = Instant.parse("2999-01-01T00:00:00Z");
         Bucket other = db.bucket("other");
-        db.put(KEY, KEY, soon);
+        db.put(KEY, KEY, expiry);
         other.put(KEY, KEY);
         try (Transaction t = db.begin()) {
-            assertThat(t.entry(KEY)).isEqualTo(new Entry(KEY, KEY, soon));
+            assertThat(t.entry(KEY)).isEqualTo(new Entry(KEY, KEY, expiry));
             assertThat(t.entry(other, KEY)).isEqualTo(new Entry(KEY, KEY, null));
-            assertThat(t.put(other, KEY, KEY, soon).entry(other, KEY))
-                    .isEqualTo(new Entry(KEY, KEY, soon));
+            assertThat(t.put(other, KEY, KEY, expiry).entry(other, KEY))
+                    .isEqualTo(new Entry(KEY, KEY, expiry));
             assertThat(t.delete(KEY).entry(KEY)).isNull();
             other.delete(KEY);
             assertThatThrownBy(t::commit).isInstanceOf(LogKVException.Conflict.class);
