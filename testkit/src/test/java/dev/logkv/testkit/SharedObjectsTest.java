@@ -118,8 +118,8 @@ class SharedObjectsTest {
     @Test
     void load_filledByTasksOfTheCommonPool_storesEverything() {
         byte[] value = new byte[64 << 10];
-        long count = db.load(load -> inCommonPool(40, i -> load.put(INTS.encode(-i), value)));
-        assertThat(count).isEqualTo(40);
+        long count = db.load(load -> inCommonPool(200, i -> load.put(INTS.encode(-i), value)));
+        assertThat(count).isEqualTo(200);
     }
 
     @Test
