@@ -35,6 +35,10 @@ public sealed interface Event {
     /**
      * A background task failed. It runs again later, unless it has failed too often in a row.
      *
+     * <p>This also reports each of {@link Stats#corruptFiles} once: the task is {@code compaction},
+     * and the cause is a {@link LogKVException.Corruption} that names the file. Compaction
+     * continues at once without that file, and no {@link TaskRecovered} follows.
+     *
      * @param task name of the task
      * @param failures how often it has failed in a row
      * @param retryMillis time until it runs again, in milliseconds, or {@link #NO_RETRY}

@@ -30,6 +30,8 @@ import java.util.Optional;
  * @param tree the sorted tables
  * @param tasks the background tasks
  * @param readOnlyReason why the store is read-only, in words; empty if it takes writes
+ * @param corruptFiles the tables and value segments in which a read or a compaction has found
+ *     corruption; only {@link LogKV#verify} searches for it
  */
 public record Stats(
         long sequence,
@@ -51,7 +53,77 @@ public record Stats(
         long oldestCursorAgeMillis,
         TreeStats tree,
         List<TaskStats> tasks,
-        Optional<String> readOnlyReason) {
+        Optional<String> readOnlyReason,
+        List<CorruptFile> corruptFiles) {
+
+    /** Makes the statistics of a store without corrupt files. */
+    public Stats(
+            long sequence,
+            int buckets,
+            List<SegmentStats> segments,
+            long logBytes,
+            long diskBytes,
+            long freeBytes,
+            long entries,
+            long indexBytes,
+            long memoryBudget,
+            long unsyncedBytes,
+            long syncs,
+            long syncedWrites,
+            long rollStallMicrosMax,
+            int snapshots,
+            long oldestSnapshotAgeMillis,
+            int cursors,
+            long oldestCursorAgeMillis,
+            TreeStats tree,
+            List<TaskStats> tasks,
+            Optional<String> readOnlyReason) {
+        this(
+                sequence,
+                buckets,
+                segments,
+                logBytes,
+                diskBytes,
+                freeBytes,
+                entries,
+                indexBytes,
+                memoryBudget,
+                unsyncedBytes,
+                syncs,
+                syncedWrites,
+                rollStallMicrosMax,
+                snapshots,
+                oldestSnapshotAgeMillis,
+                cursors,
+                oldestCursorAgeMillis,
+                tree,
+                tasks,
+                readOnlyReason,
+                List.of());
+    }
+
+    /**
+     * A table or value segment that does not match its checksums. The store stays writable. It
+     * replaces the file, keeping everything else in it, once all its ranges are deleted with {@link
+     * Bucket#deleteRange} or {@link LogKV#dropBucket} and no older snapshot is open.
+     *
+     * @param file name of the file
+     * @param offset where the first corrupt part begins, in bytes from the start of the file
+     * @param problem what was expected there and what was found
+     * @param ranges the key ranges that have lost data and are not deleted yet. Those of a value
+     *     segment are found in the background, and only by a writable store
+     */
+    public record CorruptFile(
+            String file, long offset, String problem, List<CorruptRange> ranges) {}
+
+    /**
+     * A key range in which reads may throw {@link LogKVException.Corruption}. It can also contain
+     * intact keys, which gets still return, and which deleting the range removes too.
+     *
+     * @param bucket name of the bucket; empty for the default bucket
+     * @param range the keys
+     */
+    public record CorruptRange(String bucket, Range range) {}
 
     /**
      * One segment of the log and its memtable.
@@ -125,7 +197,8 @@ public record Stats(
      * One level of tables.
      *
      * @param level number of the level; 0 contains the newest tables, from flushes
-     * @param bottom whether this is the lowest level, which consists of one run
+     * @param bottom whether compactions end in this level, which consists of one run; only corrupt
+     *     tables, and the older tables that they overlap, are below it
      * @param runs how many sorted runs the level has; a read may have to search each of them
      * @param tables how many tables the runs consist of
      * @param bytes size of the tables, in bytes

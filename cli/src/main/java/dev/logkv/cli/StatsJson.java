@@ -3,7 +3,9 @@ package dev.logkv.cli;
 import dev.logkv.FeedInfo;
 import dev.logkv.Stats;
 import java.io.StringWriter;
+import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -47,11 +49,37 @@ final class StatsJson {
             json.writeArrayPropertyStart("feeds");
             feeds.forEach(feed -> write(json, feed));
             json.writeEndArray();
+            json.writeArrayPropertyStart("corruptFiles");
+            stats.corruptFiles().forEach(file -> write(json, file));
+            json.writeEndArray();
             stats.readOnlyReason()
                     .ifPresent(reason -> json.writeStringProperty("readOnlyReason", reason));
             json.writeEndObject();
         }
         return text.toString();
+    }
+
+    private static void write(JsonGenerator json, Stats.CorruptFile file) {
+        json.writeStartObject();
+        json.writeStringProperty("file", file.file());
+        json.writeNumberProperty("offset", file.offset());
+        json.writeStringProperty("problem", file.problem());
+        json.writeArrayPropertyStart("ranges");
+        for (Stats.CorruptRange lost : file.ranges()) {
+            json.writeStartObject();
+            json.writeStringProperty("bucket", lost.bucket());
+            writeBound(json, "fromHex", lost.range().from());
+            writeBound(json, "toHex", lost.range().to());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void writeBound(JsonGenerator json, String name, byte @Nullable [] key) {
+        if (key != null) {
+            json.writeStringProperty(name, HexFormat.of().formatHex(key));
+        }
     }
 
     private static void write(JsonGenerator json, FeedInfo feed) {

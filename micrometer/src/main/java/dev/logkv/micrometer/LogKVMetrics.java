@@ -119,6 +119,11 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
             gauge("logkv.snapshots", "snapshots", "Open snapshots", Stats::snapshots);
             gauge("logkv.cursors", "cursors", "Open cursors", Stats::cursors);
             gauge("logkv.writable", null, "1, or 0 if read-only", LogKVMetrics::writable);
+            gauge(
+                    "logkv.corrupt",
+                    "files",
+                    "Files known to be corrupt",
+                    stats -> stats.corruptFiles().size());
             counter("logkv.syncs", "syncs", "Syncs of the log", Stats::syncs);
             counter(
                     "logkv.appended",

@@ -124,7 +124,7 @@ public final class Compactor {
                         files::table);
         return step(
                 inputs,
-                deletions -> new Retention(snapshots, nowMillis, plan.nothingBelow(), deletions),
+                retention(version, files, snapshots, nowMillis, plan.nothingBelow()),
                 values(files, plan.leaving(), nowMillis),
                 tools.shape().stepBytes(),
                 edit,
@@ -146,12 +146,29 @@ public final class Compactor {
         StepInputs inputs = new StepInputs(List.of(alone), null, 0, files::table);
         return step(
                 inputs,
-                deletions -> new Retention(snapshots, nowMillis, true, deletions),
+                retention(version, files, snapshots, nowMillis, true),
                 values(files, plan.leaving(), nowMillis),
                 Long.MAX_VALUE,
                 new StepEdit(version),
                 run.id(),
                 progress);
+    }
+
+    /**
+     * A plan's {@code nothingBelow} disregards the quarantine, which is taken into account here.
+     */
+    private static Function<RangeDeletions, Retention> retention(
+            Version version,
+            OpenFiles files,
+            long[] snapshots,
+            long nowMillis,
+            boolean nothingBelow) {
+        RunLookup quarantine = new RunLookup(Quarantine.runs(version), files::table);
+        if (nothingBelow && !quarantine.runs().isEmpty()) {
+            return deletions ->
+                    new Retention(snapshots, nowMillis, false, deletions).above(quarantine);
+        }
+        return deletions -> new Retention(snapshots, nowMillis, nothingBelow, deletions);
     }
 
     private ValueOutput values(OpenFiles files, Set<Long> leaving, long nowMillis) {

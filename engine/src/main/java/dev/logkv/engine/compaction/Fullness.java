@@ -81,10 +81,11 @@ final class Fullness {
 
     /** See {@link Picker#debt}. */
     double debt(Version version) {
-        double debt = debtOfSpace(version);
+        List<Run> runs = Quarantine.activeRuns(version);
+        double debt = debtOfSpace(runs);
         for (int level = 0; level < Version.BOTTOM; level++) {
             int levelNumber = level;
-            long count = version.runs().stream().filter(run -> run.level() == levelNumber).count();
+            long count = runs.stream().filter(run -> run.level() == levelNumber).count();
             debt = Math.max(debt, (double) (count - usualRuns()) / usualRuns());
         }
         return debt;
@@ -94,11 +95,11 @@ final class Fullness {
      * Returns what is owed for the size of the upper levels. They may always hold twice the runs
      * that make level 0 full, however large those are: nothing may be there to merge before that.
      */
-    private double debtOfSpace(Version version) {
+    private double debtOfSpace(List<Run> runs) {
         double upper = 0;
         double bottom = 0;
         long largest = shape.tableBytes();
-        for (Run run : version.runs()) {
+        for (Run run : runs) {
             if (run.level() == Version.BOTTOM) {
                 bottom += run.liveBytes();
             } else {

@@ -3,6 +3,7 @@ package dev.logkv.engine.compaction;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.table.Table;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 
 /**
  * Finds the tables of which nobody can see anything any more, because a range deletion in a newer
@@ -31,7 +33,7 @@ public final class HiddenTables {
         for (Run run : version.runs()) {
             for (TableMeta table : run.tables()) {
                 if (table.properties().rangeDeletions() > 0) {
-                    for (RangeDeletion deletion : deletionsOf(run, table, files)) {
+                    for (RangeDeletion deletion : deletionsOf(run, table, files::table)) {
                         if (deletion.sequence() <= oldestSnapshot) {
                             add(hidden, version.olderThan(run.id()), deletion);
                         }
@@ -43,9 +45,9 @@ public final class HiddenTables {
     }
 
     /** Of a table that cannot be read there are none: whoever needs it will say so. */
-    private static List<RangeDeletion> deletionsOf(Run run, TableMeta table, OpenFiles files) {
+    static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
         try {
-            return new TableInput(run.id(), table, files.table(table.number())).rangeDeletions();
+            return new TableInput(run.id(), table, tables.apply(table.number())).rangeDeletions();
         } catch (LogKVException.Corruption | UncheckedIOException | InternalError e) {
             return List.of();
         }

@@ -104,7 +104,7 @@ public final class Picker {
                 && (bottom == null
                         || bottom.tables().stream()
                                 .filter(table -> isAsked(table, moment))
-                                .noneMatch(table -> Waste.removable(table, moment) > 0))
+                                .noneMatch(table -> Waste.removable(table, version, moment) > 0))
                 && Collections.disjoint(Relocation.toBound(version), moment.backlog().segments());
     }
 
@@ -385,9 +385,9 @@ public final class Picker {
         return bottom.tables().stream()
                 .filter(
                         table ->
-                                Waste.removable(table, moment)
+                                Waste.removable(table, version, moment)
                                         >= (isAsked(table, moment) ? Double.MIN_VALUE : threshold))
-                .max(Comparator.comparingDouble(table -> Waste.removable(table, moment)))
+                .max(Comparator.comparingDouble(table -> Waste.removable(table, version, moment)))
                 .map(table -> rewrite(bottom, table, leaving, moment))
                 .orElse(new Plan.Nothing());
     }
@@ -400,11 +400,11 @@ public final class Picker {
                 : new Plan.AwaitSpace();
     }
 
-    private static boolean overlapsAny(List<Run> runs, TableMeta table) {
+    static boolean overlapsAny(List<Run> runs, TableMeta table) {
         return runs.stream().anyMatch(run -> overlaps(run, table));
     }
 
-    private static boolean overlaps(Run run, TableMeta table) {
+    static boolean overlaps(Run run, TableMeta table) {
         return !run.overlapping(table.first(), table.last()).isEmpty();
     }
 }

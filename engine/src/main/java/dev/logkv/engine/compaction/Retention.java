@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Its sequence number does not matter any more and is written as 0, which is shorter.
  *
  * <p>Operations must arrive in internal order. Each is checked against the one before, because a
- * merge that reads anything twice or out of order must not go on. Deciding allocates nothing. For
- * one thread.
+ * merge that reads anything twice or out of order must not go on. Deciding allocates nothing,
+ * except above a {@link Quarantine}. For one thread.
  */
 public final class Retention {
 
@@ -55,6 +55,9 @@ public final class Retention {
     private int lastStripe;
     private long writtenSequence;
 
+    /** The quarantined runs, if nothing else is below the output. */
+    private @Nullable RunLookup quarantine;
+
     /**
      * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest
      *     sequence number that was visible when the flush or the merge began
@@ -69,6 +72,15 @@ public final class Retention {
         this.nothingBelow = nothingBelow;
         this.deletions = deletions;
         this.anyDeletions = !deletions.isEmpty();
+    }
+
+    /**
+     * Says that only these quarantined runs are below the output. Deletions of the oldest stripe
+     * are then kept only if they may hide something there, so that they do not pile up.
+     */
+    Retention above(RunLookup quarantined) {
+        quarantine = quarantined;
+        return this;
     }
 
     /**
@@ -142,8 +154,16 @@ public final class Retention {
      */
     public List<RangeDeletion> rangeDeletions(@Nullable BucketKey from, @Nullable BucketKey to) {
         return anyDeletions
-                ? SurvivingDeletions.of(deletions.all(), stripes, nothingBelow, from, to)
+                ? SurvivingDeletions.of(deletions.all(), stripes, nothingBelow, from, to).stream()
+                        .filter(this::isNeeded)
+                        .toList()
                 : List.of();
+    }
+
+    private boolean isNeeded(RangeDeletion deletion) {
+        return quarantine == null
+                || stripes.of(deletion.sequence()) > 0
+                || quarantine.mayContainAny(deletion);
     }
 
     /**
@@ -187,6 +207,9 @@ public final class Retention {
         boolean settled = nothingBelow && stripe == 0;
         if (anyDeletions && stripe < stripes.count() && isCovered(operation, sequence, stripe)) {
             return Fate.COVERED;
+        }
+        if (quarantine != null && stripe == 0 && !operation.isLiveAt(nowMillis)) {
+            settled = !quarantine.mayContain(BucketKey.of(operation));
         }
         if (operation.kind() == OperationKind.DELETE) {
             return settled ? Fate.DELETED : Fate.KEPT;

@@ -40,7 +40,7 @@ final class StepEdit {
     }
 
     void addRun(long id, int level) {
-        newRuns.add(new Change.AddRun(id, level));
+        newRuns.add(new Change.AddRun(id, Math.min(level, Quarantine.bottomLevel(version))));
         tableCounts.put(id, 0);
         targets.put(id, 0L);
     }

@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The runs of a version as the picker looks at them: by level, and by the rounds under way. */
+/**
+ * The runs of a version as the picker looks at them: by level, and by the rounds under way. Those
+ * in {@link Quarantine} are left out.
+ */
 final class Tree {
 
     /**
@@ -32,7 +35,7 @@ final class Tree {
     private final Set<Long> targets;
 
     Tree(Version version) {
-        runs = version.runs();
+        runs = Quarantine.activeRuns(version);
         targets =
                 runs.stream()
                         .map(Run::into)

@@ -7,8 +7,8 @@ import dev.logkv.engine.table.TableSettings;
  *
  * @param tableBytes size of a full table, in bytes
  * @param runsPerLevel how many runs an upper level collects before they are merged into one
- * @param upperLevels how many levels lie above the bottom, 1 to {@link
- *     dev.logkv.engine.version.Version#BOTTOM}
+ * @param upperLevels how many levels lie above the bottom, 1 to 5; the two levels after those are
+ *     for the {@link Quarantine}
  * @param blockBytes size of a data block, in bytes
  */
 public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {

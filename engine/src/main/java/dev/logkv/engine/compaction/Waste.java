@@ -2,6 +2,7 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
 
 /** Estimates how much of a table would be dropped if it were rewritten with nothing below it. */
 final class Waste {
@@ -30,17 +31,23 @@ final class Waste {
      * Returns the fraction of a table that would be dropped if it were rewritten now. It is 0 if
      * the rewritten table would be no better, so that rewriting comes to an end. As long as a
      * snapshot may need some of the table, only what was cut off counts: how much else could go is
-     * not known without reading.
+     * not known without reading. Deletions do not count above quarantined tables, which may need
+     * them.
      */
-    static double removable(TableMeta table, Moment moment) {
-        if (table.properties().sequenceMax() <= moment.oldestSnapshot()) {
-            boolean any =
-                    table.properties().rangeDeletions() > 0
-                            || table.properties().tombstones() > 0
-                            || isAnyExpired(table.properties(), moment.nowMillis());
-            return Math.max(of(table, moment.nowMillis()), any ? Double.MIN_VALUE : 0);
+    static double removable(TableMeta table, Version version, Moment moment) {
+        TableProperties properties = table.properties();
+        double cut = (double) table.cutEntries() / Math.max(1, properties.entries());
+        if (properties.sequenceMax() > moment.oldestSnapshot()) {
+            return cut;
         }
-        return (double) table.cutEntries() / Math.max(1, table.properties().entries());
+        boolean deletes = properties.rangeDeletions() > 0 || properties.tombstones() > 0;
+        boolean expired = isAnyExpired(properties, moment.nowMillis());
+        if (deletes && Picker.overlapsAny(Quarantine.runs(version), table)) {
+            return expired
+                    ? Math.max(cut, expired(properties, moment.nowMillis()) * expiring(properties))
+                    : cut;
+        }
+        return Math.max(of(table, moment.nowMillis()), deletes || expired ? Double.MIN_VALUE : 0);
     }
 
     /** Returns whether everything in a table has expired, and no range deletion is in it. */

@@ -22,6 +22,7 @@ public final class Health {
 
     private final Events events;
     private Consumer<? super LogKVException.ReadOnly> turnedReadOnly = _ -> {};
+    private Consumer<LogKVException.Corruption> metCorruption = _ -> {};
     private volatile @Nullable Fault fault;
     private volatile boolean poisoned;
     private volatile boolean forReading;
@@ -40,6 +41,16 @@ public final class Health {
      */
     public void onReadOnly(Consumer<? super LogKVException.ReadOnly> listener) {
         turnedReadOnly = listener;
+    }
+
+    /** Sets the listener for corruption that reads meet. Call it before the first read. */
+    public void onCorruption(Consumer<LogKVException.Corruption> listener) {
+        metCorruption = listener;
+    }
+
+    /** Reports a fault that leaves the store writable. */
+    public void report(Event fault) {
+        events.fire(fault);
     }
 
     /**
@@ -158,6 +169,10 @@ public final class Health {
             case InternalError e when String.valueOf(e.getMessage()).contains(FAULT_IN_MAPPING) ->
                     new LogKVException.Io(
                             "a file of the store cannot be read: the device fails", e);
+            case LogKVException.Corruption e -> {
+                metCorruption.accept(e);
+                yield e;
+            }
             case RuntimeException e -> e;
             case Error e -> throw e;
             default -> new IllegalStateException(thrown);

@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
@@ -105,7 +106,7 @@ final class ReadAhead {
         try {
             search(keys, from, count);
             MappedReads.settle();
-        } catch (InternalError unreadable) {
+        } catch (InternalError | LogKVException.Corruption unreadable) {
             forget(); // a page that perhaps nobody needs: whoever does will say so
         }
     }

@@ -1,6 +1,7 @@
 package dev.logkv.engine.read;
 
 import dev.logkv.Entry;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.KeyHash;
@@ -308,22 +309,26 @@ public final class ReadPath {
             if (table == null) {
                 continue;
             }
-            long covering =
-                    table.hasRangeDeletions()
-                            ? table.rangeDeletions().covering(bucket, key, sequence)
-                            : RangeDeletions.NOT_COVERED;
-            long place =
-                    run == runs[runs.length - 1]
-                            ? table.findLast(hash, bucket, key, sequence)
-                            : table.find(hash, bucket, key, sequence);
-            if (place != Table.ABSENT) {
-                boolean covered =
-                        covering != RangeDeletions.NOT_COVERED
-                                && table.sequenceAt(place) < covering;
-                return covered ? null : table.read(place, new Operation());
-            }
-            if (covering != RangeDeletions.NOT_COVERED) {
-                return null;
+            try {
+                long covering =
+                        table.hasRangeDeletions()
+                                ? table.rangeDeletions().covering(bucket, key, sequence)
+                                : RangeDeletions.NOT_COVERED;
+                long place =
+                        run == runs[runs.length - 1]
+                                ? table.findLast(hash, bucket, key, sequence)
+                                : table.find(hash, bucket, key, sequence);
+                if (place != Table.ABSENT) {
+                    boolean covered =
+                            covering != RangeDeletions.NOT_COVERED
+                                    && table.sequenceAt(place) < covering;
+                    return covered ? null : table.read(place, new Operation());
+                }
+                if (covering != RangeDeletions.NOT_COVERED) {
+                    return null;
+                }
+            } catch (LogKVException.Corruption cause) {
+                TableRun.rethrowIfWithin(table, bucket, key, cause);
             }
         }
         return null;
@@ -390,8 +395,10 @@ public final class ReadPath {
                     }
                 }
                 for (TableRun run : view.runs) {
-                    sources.add(new TableRunCursor(run, from, to, reversed, visible));
-                    deletions.addAll(run.rangeDeletions(from, to, visible));
+                    List<RangeDeletion> newer =
+                            deletions.isEmpty() ? List.of() : List.copyOf(deletions);
+                    sources.add(new TableRunCursor(run, from, to, reversed, visible, newer));
+                    deletions.addAll(run.rangeDeletions(from, to, visible, newer));
                 }
             }
             if (!deletions.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.OperationKind;
@@ -81,13 +82,35 @@ public final class TableRun {
         return prefixOrder != 0 ? prefixOrder > 0 : firsts[index].compareTo(bucket, key) > 0;
     }
 
+    /**
+     * Throws unless a key is after the end of the corrupt table that {@link #tableFor} returned.
+     */
+    static void rethrowIfWithin(
+            Table table, int bucket, byte[] key, LogKVException.Corruption cause) {
+        if (table.span().to().compareTo(bucket, key) > 0) {
+            throw cause;
+        }
+    }
+
     /** Returns the range deletions that a reader can see between two places, clipped to them. */
     List<RangeDeletion> rangeDeletions(BucketKey from, BucketKey to, long sequenceMax) {
+        return rangeDeletions(from, to, sequenceMax, List.of());
+    }
+
+    /** Does the same, but skips corrupt ones if these newer range deletions cover their table. */
+    List<RangeDeletion> rangeDeletions(
+            BucketKey from, BucketKey to, long sequenceMax, List<RangeDeletion> newer) {
         List<RangeDeletion> visible = new ArrayList<>();
         for (int i = indexFor(from); i < tables.length && firsts[i].compareTo(to) < 0; i++) {
             if (tables[i].properties().rangeDeletions() > 0) {
                 BucketKey begin = firsts[i].compareTo(from) > 0 ? firsts[i] : from;
-                visible.addAll(tables[i].rangeDeletions().visible(begin, to, sequenceMax));
+                try {
+                    visible.addAll(tables[i].rangeDeletions().visible(begin, to, sequenceMax));
+                } catch (LogKVException.Corruption cause) {
+                    if (!tables[i].span().clippedTo(begin, to).without(newer).isEmpty()) {
+                        throw cause;
+                    }
+                }
             }
         }
         return visible;
@@ -115,7 +138,7 @@ public final class TableRun {
     /** The deletions may all be in another part of a table, so a part is looked into. */
     private static double liveShare(Table table, BucketKey from, BucketKey to) {
         TableProperties properties = table.properties();
-        if (properties.tombstones() == 0) {
+        if (properties.tombstones() == 0 || from.compareTo(properties.last()) > 0) {
             return 1;
         }
         if (from.compareTo(properties.first()) <= 0 && to.compareTo(properties.last()) > 0) {

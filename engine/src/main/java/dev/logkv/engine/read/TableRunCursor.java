@@ -1,29 +1,61 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.SeekableCursor;
+import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
+import java.lang.foreign.Arena;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the tables of one run, one after the other; opens each when it gets there. */
+/**
+ * Walks over the tables of one run, one after the other; opens each when it gets there.
+ *
+ * <p>A corrupt block is skipped if it is outside the range, or if newer range deletions cover it.
+ * Otherwise the scan must fail, but not before it gets there, and a merging cursor reads ahead in
+ * every source. So this cursor first returns a <i>barrier</i>: a tombstone, newer than everything,
+ * at the near end of the block's key range. Moving past the barrier throws.
+ */
 final class TableRunCursor implements SeekableCursor {
+
+    private record Barrier(Operation tombstone, LogKVException.Corruption cause) {}
 
     private final TableRun run;
     private final BucketKey from;
     private final BucketKey to;
     private final boolean reversed;
     private final long sequenceMax;
+    private final List<RangeDeletion> newerDeletions;
 
     /** The tables that are left to be opened. */
     private int begin;
 
     private int end;
 
-    private @Nullable TableCursor current;
+    /** The index of the table that was opened last. */
+    private int opened;
 
-    /** Makes a cursor over all operations between two places that a reader can see. */
-    TableRunCursor(TableRun run, BucketKey from, BucketKey to, boolean reversed, long sequenceMax) {
+    private @Nullable TableCursor current;
+    private @Nullable Barrier barrier;
+
+    /**
+     * Makes a cursor over all operations between two places that a reader can see.
+     *
+     * @param newerDeletions the range deletions that the reader sees in newer sources
+     */
+    TableRunCursor(
+            TableRun run,
+            BucketKey from,
+            BucketKey to,
+            boolean reversed,
+            long sequenceMax,
+            List<RangeDeletion> newerDeletions) {
         this.run = run;
         this.begin = run.indexFor(from);
         this.end = run.countBefore(to, begin);
@@ -31,10 +63,19 @@ final class TableRunCursor implements SeekableCursor {
         this.to = to;
         this.reversed = reversed;
         this.sequenceMax = sequenceMax;
+        this.newerDeletions = newerDeletions;
     }
 
     @Override
     public boolean next() {
+        try {
+            return step();
+        } catch (LogKVException.Corruption cause) {
+            return recover(cause, null);
+        }
+    }
+
+    private boolean step() {
         TableCursor cursor = current;
         while (cursor == null || !cursor.next()) {
             cursor = openNext();
@@ -47,6 +88,14 @@ final class TableRunCursor implements SeekableCursor {
 
     @Override
     public boolean seek(BucketKey place) {
+        try {
+            return stepTo(place);
+        } catch (LogKVException.Corruption cause) {
+            return recover(cause, place);
+        }
+    }
+
+    private boolean stepTo(BucketKey place) {
         TableCursor cursor = current;
         if (cursor != null && cursor.seek(place)) {
             return true;
@@ -65,13 +114,64 @@ final class TableRunCursor implements SeekableCursor {
         return cursor != null;
     }
 
+    /**
+     * Continues a move that has met corruption, or ends it at a barrier.
+     *
+     * @param place the target of a seek, or null for a step
+     */
+    private boolean recover(LogKVException.Corruption first, @Nullable BucketKey place) {
+        if (barrier != null) {
+            throw first;
+        }
+        LogKVException.Corruption cause = first;
+        while (true) {
+            Table table = run.table(opened);
+            KeySpan lost =
+                    (current == null ? table.span() : table.spanAt(current))
+                            .clippedTo(BucketKey.later(run.first(opened), from), to);
+            if (!lost.without(newerDeletions).isEmpty()) {
+                barrier = new Barrier(tombstone(reversed ? lastKey(table) : lost.from()), cause);
+                current = null;
+                return true;
+            }
+            if (current != null) {
+                current.leave();
+            }
+            try {
+                return place == null ? step() : stepTo(place);
+            } catch (LogKVException.Corruption next) {
+                cause = next;
+            }
+        }
+    }
+
+    /**
+     * Returns the inclusive upper bound of what is corrupt. A reversed scan may have seen older
+     * versions of that key already, and must not decide on it.
+     */
+    private BucketKey lastKey(Table table) {
+        BucketKey last = table.properties().last();
+        return current == null ? last : current.lastPlaceOfBlock(last);
+    }
+
+    private static Operation tombstone(BucketKey place) {
+        byte[] key = place.key();
+        byte[] bytes = new byte[Operation.HEAD_BYTES_MAX + key.length + Long.BYTES];
+        Operation.writeHead(
+                bytes, 0, OperationKind.DELETE, place.bucket(), key, 0, Operation.NEVER);
+        return new Operation().at(Arena.ofAuto().allocateFrom(Layouts.U8, bytes), 0);
+    }
+
     private @Nullable TableCursor openNext() {
+        if (barrier != null) {
+            throw barrier.cause();
+        }
         current = null;
         if (begin < end) {
-            int index = reversed ? --end : begin++;
-            BucketKey first = run.first(index);
+            opened = reversed ? --end : begin++;
+            BucketKey first = run.first(opened);
             current =
-                    run.table(index)
+                    run.table(opened)
                             .cursor(
                                     first.compareTo(from) > 0 ? first : from,
                                     to,
@@ -83,20 +183,21 @@ final class TableRunCursor implements SeekableCursor {
 
     @Override
     public Operation operation() {
-        return open().operation();
+        TableCursor cursor = current;
+        return cursor != null ? cursor.operation() : barrier().tombstone();
     }
 
     @Override
     public long sequence() {
-        return open().sequence();
+        TableCursor cursor = current;
+        return cursor != null ? cursor.sequence() : Long.MAX_VALUE;
     }
 
-    private TableCursor open() {
-        TableCursor cursor = current;
-        if (cursor == null) {
+    private Barrier barrier() {
+        if (barrier == null) {
             throw new IllegalStateException("the cursor is at no operation");
         }
-        return cursor;
+        return barrier;
     }
 
     @Override

@@ -7,8 +7,12 @@ import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.version.Version;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 
 /**
  * What a read looks at: the memtables of a store and its tables, the newest first. Immutable but
@@ -97,6 +101,17 @@ public final class View {
 
     public Version version() {
         return version;
+    }
+
+    /** Returns the open tables of the version, by their numbers. */
+    public LongFunction<Table> tables() {
+        Map<Long, Table> tables = new HashMap<>();
+        for (TableRun run : runs) {
+            for (int i = 0; i < run.count(); i++) {
+                tables.put(run.table(i).number(), run.table(i));
+            }
+        }
+        return number -> Objects.requireNonNull(tables.get(number));
     }
 
     public Memtable active() {

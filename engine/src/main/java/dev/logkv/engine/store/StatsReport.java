@@ -8,6 +8,7 @@ import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.SegmentStats;
 import dev.logkv.Stats.TreeStats;
 import dev.logkv.Stats.ValueSegmentStats;
+import dev.logkv.engine.compaction.Quarantine;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.memtable.Memtable;
@@ -31,7 +32,7 @@ final class StatsReport {
     static Stats of(StoreParts parts, int buckets) {
         try {
             return collect(parts, buckets);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException | InternalError e) {
             throw parts.health().explain(e);
         }
     }
@@ -71,7 +72,8 @@ final class StatsReport {
                     parts.leaks().oldestAgeMillis(StoreCursor.KIND),
                     tree,
                     parts.supervisor().stats(),
-                    parts.health().readOnlyReason());
+                    parts.health().readOnlyReason(),
+                    parts.tables().corruptFiles().stats(view));
         } finally {
             parts.state().unpin(view);
         }
@@ -98,7 +100,7 @@ final class StatsReport {
         for (int level = 0; level <= Version.BOTTOM; level++) {
             List<Run> runs = version.level(level);
             if (!runs.isEmpty()) {
-                levels.add(level(level, runs));
+                levels.add(level(level, level == Quarantine.bottomLevel(version), runs));
             }
         }
         Throttle throttle = parts.throttle();
@@ -130,7 +132,7 @@ final class StatsReport {
                 .toList();
     }
 
-    private static LevelStats level(int level, List<Run> runs) {
+    private static LevelStats level(int level, boolean bottom, List<Run> runs) {
         int tables = 0;
         long bytes = 0;
         long liveBytes = 0;
@@ -146,14 +148,7 @@ final class StatsReport {
             }
         }
         return new LevelStats(
-                level,
-                level == Version.BOTTOM,
-                runs.size(),
-                tables,
-                bytes,
-                liveBytes,
-                entries,
-                tombstones);
+                level, bottom, runs.size(), tables, bytes, liveBytes, entries, tombstones);
     }
 
     private static long freeBytes(StoreParts parts) {

@@ -190,6 +190,14 @@ final class BlockIndex {
         return Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), place.key()) < 0;
     }
 
+    /** Returns whether a key is a block's separator, as it is if its versions continue there. */
+    boolean isSeparator(int block, int bucket, byte[] key) {
+        long fence = (long) block * IndexLayout.FENCE_BYTES;
+        long separator = separators + IndexLayout.separator(bytes, descriptor(block));
+        return IndexLayout.bucket(bytes, fence) == bucket
+                && Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), key) == 0;
+    }
+
     /** Returns where a block begins in the file. */
     long offset(int block) {
         return IndexLayout.offset(bytes, descriptor(block));

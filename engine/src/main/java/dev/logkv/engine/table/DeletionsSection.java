@@ -1,9 +1,12 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.FlippedBit;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.RangeDeletion;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,6 +54,23 @@ final class DeletionsSection {
                 name,
                 "range deletions");
         return read(file, from, from + footer.deletionsBytes(), name);
+    }
+
+    /** Reads the range deletions of a table, and corrects a single flipped bit. */
+    static List<RangeDeletion> readCorrected(MemorySegment file, TableFooter footer, String name) {
+        try {
+            return read(file, footer, name);
+        } catch (LogKVException.Corruption problem) {
+            byte[] copy =
+                    Bytes.copy(
+                            file,
+                            footer.deletionsOffset(),
+                            Math.toIntExact(footer.deletionsBytes()));
+            if (FlippedBit.mend(copy, footer.deletionsChecksum()) < 0) {
+                throw problem;
+            }
+            return read(Arena.ofAuto().allocateFrom(Layouts.U8, copy), 0, copy.length, name);
+        }
     }
 
     private static List<RangeDeletion> read(MemorySegment bytes, long from, long to, String name) {

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.FlippedBit;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.Loss;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -50,7 +51,8 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
         return of(file, name, footer, losses);
     }
 
-    private static SalvagedIndex of(
+    /** Reads the index of a table whose footer is known. */
+    static SalvagedIndex of(
             MemorySegment file, String name, TableFooter footer, Consumer<Loss> losses) {
         try {
             return new SalvagedIndex(footer, new BlockIndex(file, footer, name), true, true);
@@ -62,7 +64,10 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
             byte[] copy = index.toArray(Layouts.U8);
             if (FlippedBit.mend(copy, footer.indexChecksum()) >= 0) {
                 try {
-                    MemorySegment mended = MemorySegment.ofArray(copy);
+                    MemorySegment mended =
+                            Arena.ofAuto()
+                                    .allocate(copy.length, Long.BYTES)
+                                    .copyFrom(MemorySegment.ofArray(copy));
                     BlockIndex blocks = BlockIndex.ofCopy(mended, footer, name);
                     return new SalvagedIndex(footer, blocks, true, true);
                 } catch (LogKVException.Corruption _) {

@@ -2,8 +2,10 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Loss;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletions;
@@ -50,7 +52,7 @@ public final class Table {
     private final boolean hasRangeDeletions;
     private final @Nullable BlockCompressor compressor;
     private final @Nullable Residency residency;
-    private final boolean fresh;
+    private volatile boolean fresh;
 
     // Made when first used. A race makes them twice, which does no harm.
     private volatile @Nullable TableContents contents;
@@ -77,6 +79,17 @@ public final class Table {
         this.storeId = foundId;
         this.hasRangeDeletions = footer.properties().rangeDeletions() > 0;
         this.compressor = Compressors.forReading(footer.compression(), name);
+    }
+
+    private Table(Table other) {
+        this.bytes = other.bytes;
+        this.residency = other.residency;
+        this.number = other.number;
+        this.name = other.name;
+        this.footer = other.footer;
+        this.storeId = other.storeId;
+        this.hasRangeDeletions = other.hasRangeDeletions;
+        this.compressor = other.compressor;
     }
 
     /**
@@ -305,6 +318,9 @@ public final class Table {
 
     /** Returns about how many operations lie between two places; a block has dozens. */
     public double estimateCount(BucketKey from, BucketKey to) {
+        if (from.compareTo(properties().last()) > 0) {
+            return 0;
+        }
         BlockIndex index = contents().index();
         int blocks = Math.max(0, index.blocksBefore(to) - index.blocksBefore(from));
         return (double) properties().entries() * blocks / Math.max(1, index.blocks());
@@ -372,6 +388,57 @@ public final class Table {
             Consumer<Loss> problems,
             LongConsumer progress) {
         return new TableInspection(this, place, separated, problems).run(progress);
+    }
+
+    /** Returns the keys that the entries and range deletions may be on. */
+    public KeySpan span() {
+        return span(properties().first(), properties().last(), Integer.MAX_VALUE);
+    }
+
+    /** Returns the keys that the entries of consecutive blocks may be on, corrupt or not. */
+    KeySpan spanOfBlocks(BlockIndex index, int first, int last) {
+        BucketKey from = BucketKey.later(index.separator(first), properties().first());
+        return span(from, index.lastPlace(last, properties().last()), last);
+    }
+
+    /** Includes the upper bound unless the locator shows that no block up to the last has it. */
+    private KeySpan span(BucketKey from, BucketKey to, int lastBlock) {
+        try {
+            long hash = KeyHash.of(hashSeed(), to.bucket(), to.key());
+            long place = find(hash, to.bucket(), to.key(), Long.MAX_VALUE);
+            return place == ABSENT || LocatorLayout.block(place) > lastBlock
+                    ? new KeySpan(from, to)
+                    : KeySpan.closed(from, to);
+        } catch (LogKVException.Corruption _) {
+            return KeySpan.closed(from, to);
+        }
+    }
+
+    /** Returns the keys of the block that a cursor of this table is in, or has failed to enter. */
+    public KeySpan spanAt(TableCursor cursor) {
+        return spanOfBlocks(cursor.index(), cursor.block(), cursor.block());
+    }
+
+    /** Returns another reader of the same mapping that has verified and trusts nothing. */
+    Table unverified() {
+        return new Table(this);
+    }
+
+    /**
+     * Makes readers of a corrupt table verify every block again, and read around what is lost.
+     *
+     * @param index intact or corrected; null if it is lost
+     * @param rangeDeletions intact or corrected; null if they are lost
+     */
+    void readWith(@Nullable BlockIndex index, @Nullable RangeDeletions rangeDeletions) {
+        fresh = false;
+        contents = index == null ? null : contentsWith(index).bypassingLocator();
+        deletions = rangeDeletions;
+    }
+
+    /** Returns unverified contents that use another index than the stored one. */
+    TableContents contentsWith(BlockIndex index) {
+        return new TableContents(bytes, footer, index, name, compressor, residency, false);
     }
 
     /** Returns the whole file, which is mapped. */

@@ -61,6 +61,8 @@ final class TableContents {
     /** Whether the index is verified. Threads that race may each verify it. */
     private boolean indexVerified;
 
+    private boolean mayBypassLocator;
+
     TableContents(
             MemorySegment file,
             TableFooter footer,
@@ -136,7 +138,28 @@ final class TableContents {
             return search(hash, bucket, key, sequenceMax);
         } catch (IndexOutOfBoundsException outside) {
             throw misled("out of the blocks");
+        } catch (LogKVException.Corruption cause) {
+            return findByIndex(cause, new BucketKey(bucket, key), sequenceMax);
         }
+    }
+
+    /** Makes searches use the index where the locator fails. Call it before sharing this. */
+    TableContents bypassingLocator() {
+        mayBypassLocator = true;
+        return this;
+    }
+
+    private long findByIndex(LogKVException.Corruption cause, BucketKey key, long sequenceMax) {
+        if (!mayBypassLocator) {
+            throw cause;
+        }
+        int next = index.blocksBefore(key);
+        long place = next == 0 ? Table.ABSENT : findIn(next - 1, key, sequenceMax);
+        return place == Table.ABSENT
+                        && next < index.blocks()
+                        && index.isSeparator(next, key.bucket(), key.key())
+                ? findIn(next, key, sequenceMax)
+                : place;
     }
 
     /** See {@link Table#findLast}. */
@@ -379,6 +402,9 @@ final class TableContents {
     private long older(int from, long fromEntry, int bucket, byte[] key, long sequenceMax) {
         long entry = fromEntry;
         for (int block = from; block < index.blocks(); block++) {
+            if (block > from && !index.isSeparator(block, bucket, key)) {
+                return Table.ABSENT; // without touching the block, which may be corrupt
+            }
             if (block > from && isMemoryScarce()) {
                 loadBlock(block);
             }

@@ -79,7 +79,8 @@ public final class TableCursor implements SeekableCursor {
         }
     }
 
-    private void leave() {
+    /** Skips the rest of the current block, or the block that could not be entered. */
+    public void leave() {
         entered = false;
         if (reversed) {
             lastBlock--;
@@ -90,8 +91,21 @@ public final class TableCursor implements SeekableCursor {
         }
     }
 
+    /** Returns the inclusive upper bound of that block's keys, given that of the table. */
+    public BucketKey lastPlaceOfBlock(BucketKey lastOfTable) {
+        return index.lastPlace(block(), lastOfTable);
+    }
+
+    BlockIndex index() {
+        return index;
+    }
+
+    int block() {
+        return reversed ? lastBlock : firstBlock;
+    }
+
     private void enter() {
-        int block = reversed ? lastBlock : firstBlock;
+        int block = block();
         if (cold == null) {
             contents.loadForScan(block);
         } else {

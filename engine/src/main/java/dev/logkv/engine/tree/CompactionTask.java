@@ -1,7 +1,7 @@
 package dev.logkv.engine.tree;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.compaction.Backlog;
-import dev.logkv.engine.compaction.Compactor;
 import dev.logkv.engine.compaction.HiddenTables;
 import dev.logkv.engine.compaction.Moment;
 import dev.logkv.engine.compaction.Outcome;
@@ -9,6 +9,7 @@ import dev.logkv.engine.compaction.Picker;
 import dev.logkv.engine.compaction.Plan;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.compaction.Progress;
+import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.task.Scheduler;
@@ -47,6 +48,7 @@ public final class CompactionTask implements Task {
     private final LongSupplier appendedBytes;
     private final LongUnaryOperator atRest;
     private final BooleanSupplier flushForSpace;
+    private final Containment containment;
 
     /** Those who wait until all is merged that was there, by the numbers of their requests. */
     private final Waiters waiters = new Waiters();
@@ -81,8 +83,8 @@ public final class CompactionTask implements Task {
      * @param atRest called when next to nobody writes and nothing is left to merge, with the
      *     milliseconds since somebody has written; returns in how many it is to be called again, as
      *     a task does
-     * @param flushForSpace called when there is no space for a writer and nothing is left to merge;
-     *     true if there may be soon
+     * @param flushForSpace called when there is no space for a writer and nothing is left to merge,
+     *     or when a flush would clear a corrupt file; true if there may be soon
      */
     public CompactionTask(
             Upkeep upkeep,
@@ -99,6 +101,14 @@ public final class CompactionTask implements Task {
         this.changedMillis = upkeep.scheduler().millis();
         this.secondMillis = changedMillis;
         this.secondBytes = appendedBytes.getAsLong();
+        this.containment = new Containment(upkeep);
+        upkeep.health().onCorruption(this::suspect);
+    }
+
+    private void suspect(LogKVException.Corruption cause) {
+        if (upkeep.tables().corruptFiles().suspect(cause)) {
+            signal.send();
+        }
     }
 
     /**
@@ -129,6 +139,17 @@ public final class CompactionTask implements Task {
         if (!upkeep.isWanted()) {
             return Scheduler.UNTIL_WOKEN;
         }
+        try {
+            return step();
+        } catch (LogKVException.Corruption cause) {
+            if (containment.contain(cause)) {
+                return AT_ONCE;
+            }
+            throw cause;
+        }
+    }
+
+    private long step() throws IOException {
         upkeep.show();
         upkeep.leaks().look();
         upkeep.tables().lookAtMemory();
@@ -154,18 +175,68 @@ public final class CompactionTask implements Task {
                         free,
                         wanted);
         TreeTools tools = upkeep.room().tools();
-        Picker picker = tools.picker();
-        List<TableOfRun> hidden = HiddenTables.of(version, upkeep.tables(), snapshots[0]);
-        Plan plan = hidden.isEmpty() ? picker.pick(version, moment) : new Plan.Drop(hidden);
+        CorruptFiles.Known corrupt = containment.update(version);
+        if (containment.announce()) {
+            var _ = flushForSpace.getAsBoolean();
+        }
+        Progress progress = upkeep.progress();
+        StepContext context =
+                new StepContext(
+                        tools,
+                        version,
+                        upkeep.tables(),
+                        snapshots,
+                        now,
+                        free,
+                        corrupt.segments(),
+                        progress);
+        try {
+            long next = step(context, moment, asked, tidy);
+            // Nothing wakes this task when a lost range is deleted.
+            return corrupt.isEmpty() ? next : Math.min(next, IDLE_MILLIS);
+        } catch (IOException e) {
+            if (upkeep.isSpaceLow(
+                    e, Math.max(tools.shape().stepBytes(), progress.writtenBytes()))) {
+                return awaitSpace();
+            }
+            throw e;
+        }
+    }
+
+    private long step(StepContext context, Moment moment, long asked, boolean tidy)
+            throws IOException {
+        Version version = containment.forPicker(context.version());
+        List<TableOfRun> hidden =
+                HiddenTables.of(version, upkeep.tables(), moment.oldestSnapshot());
+        if (!hidden.isEmpty()) {
+            return execute(new Plan.Drop(hidden), context);
+        }
+        if (containment.isNeeded(version)) {
+            if (!prepareEdit(context)) {
+                return awaitSpace();
+            }
+            if (install(containment.isolate(context))) {
+                backlog = backlog == null ? null : Backlog.of(upkeep.tables().version());
+                return AT_ONCE;
+            }
+        }
+        Picker picker = context.tools().picker();
+        Plan plan = picker.pick(version, moment);
         boolean nothing = plan instanceof Plan.Nothing;
         if (backlog != null && (nothing || picker.isSettled(version, moment))) {
+            if (install(containment.trim(context, backlogRequest))
+                    || containment.checkSegment(context.version())) {
+                return AT_ONCE;
+            }
             backlog = null;
             waiters.reached(number -> number <= backlogRequest);
         }
-        if (nothing && asked > backlogRequest) {
+        boolean stuck = nothing || plan instanceof Plan.AwaitSpace;
+        if ((nothing && asked > backlogRequest)
+                || (stuck && install(containment.trim(context, 0)))) {
             return AT_ONCE;
         }
-        if (wanted > 0 && (nothing || plan instanceof Plan.AwaitSpace)) {
+        if (moment.wantedBytes() > 0 && stuck) {
             if (upkeep.state().view().hasSealed() || flushForSpace.getAsBoolean()) {
                 return SOON_MILLIS;
             }
@@ -181,42 +252,49 @@ public final class CompactionTask implements Task {
         if (nothing) {
             return IDLE_MILLIS;
         }
-        if (plan instanceof Plan.AwaitSpace || free < upkeep.tables().editBytes()) {
+        return execute(plan, context);
+    }
+
+    private long execute(Plan plan, StepContext context) throws IOException {
+        if (plan instanceof Plan.AwaitSpace || !prepareEdit(context)) {
             return awaitSpace();
         }
-        Progress progress = upkeep.progress();
-        try {
-            upkeep.tables().settle();
-            execute(tools.compactor(), plan, version, snapshots, now, progress);
-        } catch (IOException e) {
-            if (upkeep.isSpaceLow(
-                    e, Math.max(tools.shape().stepBytes(), progress.writtenBytes()))) {
-                return awaitSpace();
-            }
-            throw e;
+        Recorded event = upkeep.measures().merge(plan.getClass().getSimpleName());
+        Outcome outcome =
+                context.tools()
+                        .compactor()
+                        .execute(
+                                plan,
+                                context.version(),
+                                context.files(),
+                                context.snapshots(),
+                                context.nowMillis(),
+                                context.progress());
+        if (outcome != null) {
+            install(outcome);
+            backlog = backlog == null ? null : backlog.after(plan, outcome);
+            event.ended(Upkeep.bytes(outcome), outcome.tables().size());
         }
         return AT_ONCE;
     }
 
-    private void execute(
-            Compactor compactor,
-            Plan plan,
-            Version version,
-            long[] snapshots,
-            long now,
-            Progress progress)
-            throws IOException {
-        Recorded event = upkeep.measures().merge(plan.getClass().getSimpleName());
-        Outcome outcome =
-                compactor.execute(plan, version, upkeep.tables(), snapshots, now, progress);
+    /** Cleans up after a failed edit; returns false if there is no space for the next one. */
+    private boolean prepareEdit(StepContext context) throws IOException {
+        if (context.freeBytes() < upkeep.tables().editBytes()) {
+            return false;
+        }
+        upkeep.tables().settle();
+        return true;
+    }
+
+    /** Installs the outcome of a step; returns whether there is one. */
+    private boolean install(@Nullable Outcome outcome) throws IOException {
         if (outcome != null) {
             upkeep.install(outcome);
-            backlog = backlog == null ? null : backlog.after(plan, outcome);
             steps.incrementAndGet();
-            long bytes = Upkeep.bytes(outcome);
-            writtenBytes.addAndGet(bytes);
-            event.ended(bytes, outcome.tables().size());
+            writtenBytes.addAndGet(Upkeep.bytes(outcome));
         }
+        return outcome != null;
     }
 
     /** Returns for how long there is nothing to do although nobody writes, in milliseconds. */

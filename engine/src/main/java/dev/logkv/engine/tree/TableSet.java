@@ -16,6 +16,7 @@ import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.TableRun;
 import dev.logkv.engine.read.View;
+import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.table.TableFiles;
@@ -47,6 +48,7 @@ public final class TableSet implements OpenFiles {
     private final Directory directory;
     private final Manifest manifest;
     private final Residency residency;
+    private final CorruptFiles corruptFiles = new CorruptFiles();
 
     /** Guarded by this. */
     private final SegmentSet segments;
@@ -132,20 +134,34 @@ public final class TableSet implements OpenFiles {
      * Reads the catalog's part of a table. The catalog is loaded when the log was mended; that it
      * cannot be must be found before.
      */
-    private static void checkCatalog(Table table) throws IOException {
+    private void checkCatalog(Table table) throws IOException {
         BucketKey end = BucketKey.endOf(CatalogLayout.CATALOG_ID);
         if (table.properties().first().compareTo(end) >= 0) {
             return;
         }
         try {
-            table.rangeDeletions();
-            TableCursor cursor = table.cursor(null, end, false, Long.MAX_VALUE);
-            while (cursor.next()) {
-                // verified at the first touch
+            try {
+                readUpTo(end, table);
+            } catch (LogKVException.Corruption cause) {
+                CorruptTable.examine(table); // corrects a flipped bit outside the blocks
+                readUpTo(end, table);
+                corruptFiles.suspect(cause);
             }
         } catch (InternalError e) {
             throw new IOException("cannot read " + table.name(), e);
         }
+    }
+
+    private static void readUpTo(BucketKey end, Table table) {
+        table.rangeDeletions();
+        TableCursor cursor = table.cursor(null, end, false, Long.MAX_VALUE);
+        while (cursor.next()) {
+            // verified at the first touch
+        }
+    }
+
+    public CorruptFiles corruptFiles() {
+        return corruptFiles;
     }
 
     public Version version() {

@@ -1,0 +1,70 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.ValuePointer;
+import dev.logkv.engine.log.ValueSegment;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A value segment that does not match its checksums, and the corrupt values that were found in it.
+ * Thread-safe.
+ */
+public final class CorruptSegment {
+
+    private final long id;
+    private final LogKVException.Corruption cause;
+
+    /** The keys of the corrupt values, by the offsets of the values. */
+    private final Map<Long, BucketKey> values = new ConcurrentHashMap<>();
+
+    public CorruptSegment(long id, LogKVException.Corruption cause) {
+        this.id = id;
+        this.cause = cause;
+    }
+
+    /** Returns the first mismatch that was found. */
+    public LogKVException.Corruption cause() {
+        return cause;
+    }
+
+    /** Returns the keys of the corrupt values, in order. */
+    List<BucketKey> keys() {
+        return values.values().stream().distinct().sorted().toList();
+    }
+
+    /** Returns those of the keys whose newest operation in these runs has a corrupt value. */
+    public List<BucketKey> currentKeys(RunLookup runs) {
+        return keys().stream().filter(key -> runs.isNewest(key, this::isCorrupt)).toList();
+    }
+
+    /** Verifies the value of an operation, and records it if it is corrupt. */
+    boolean verify(Operation operation, ValueSegment segment) {
+        try {
+            segment.offsetOf(operation, false);
+            return true;
+        } catch (LogKVException.Corruption _) {
+            values.put(offsetOf(operation), BucketKey.of(operation));
+            return false;
+        }
+    }
+
+    /** Returns whether an operation points to one of the corrupt values. */
+    boolean isCorrupt(Operation operation) {
+        return segmentOf(operation) == id && values.containsKey(offsetOf(operation));
+    }
+
+    /** Returns the id of the segment that an operation points into, if any. */
+    static long segmentOf(Operation operation) {
+        return operation.isSeparated()
+                ? ValuePointer.segment(operation.bytes(), operation.valueOffset())
+                : ValueOutput.NO_SEGMENT;
+    }
+
+    private static long offsetOf(Operation operation) {
+        return ValuePointer.offset(operation.bytes(), operation.valueOffset());
+    }
+}

@@ -1,0 +1,117 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.table.Table;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+
+/**
+ * Looks up keys in runs that are not inputs of a compaction. Where a table is corrupt, each answer
+ * is the one that makes the compaction keep more.
+ *
+ * @param runs the runs to search
+ * @param tables returns the open table with a number
+ */
+public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
+
+    /** Returns a lookup in the runs that are newer than a run. */
+    public static RunLookup above(Run run, Version version, LongFunction<Table> tables) {
+        return new RunLookup(
+                version.runs().stream().takeWhile(newer -> newer.id() != run.id()).toList(),
+                tables);
+    }
+
+    /** Returns whether there may be an entry on a key. */
+    boolean mayContain(BucketKey key) {
+        return any(key, key, true, table -> contains(table, key, Long.MAX_VALUE));
+    }
+
+    /** Returns whether a range deletion covers an entry, or anything that is corrupt. */
+    boolean mayContainAny(RangeDeletion range) {
+        return any(
+                range.from(),
+                range.to(),
+                true,
+                table -> {
+                    table.rangeDeletions(); // throws if they are corrupt
+                    return table.cursor(range.from(), range.to(), false, Long.MAX_VALUE).next();
+                });
+    }
+
+    /** Returns whether a read of a key at a snapshot is certain to end in these runs. */
+    boolean hides(BucketKey key, long snapshot) {
+        return any(
+                key,
+                key,
+                false,
+                table ->
+                        contains(table, key, snapshot)
+                                || table.rangeDeletions()
+                                                .covering(key.bucket(), key.key(), snapshot)
+                                        != RangeDeletions.NOT_COVERED);
+    }
+
+    /** Returns whether the newest entry on a key passes a test, ignoring range deletions. */
+    boolean isNewest(BucketKey key, Predicate<Operation> test) {
+        Operation newest = new Operation();
+        return any(
+                        key,
+                        key,
+                        false,
+                        table -> {
+                            long place = find(table, key, Long.MAX_VALUE);
+                            if (place != Table.ABSENT) {
+                                table.read(place, newest);
+                            }
+                            return place != Table.ABSENT;
+                        })
+                && test.test(newest);
+    }
+
+    /** Returns the parts of a span that no range deletion covers for a snapshot. */
+    public List<KeySpan> undeleted(KeySpan span, long snapshot) {
+        List<RangeDeletion> deletions = new ArrayList<>();
+        for (Run run : runs) {
+            for (TableMeta table : run.overlapping(span.from(), span.to())) {
+                deletions.addAll(HiddenTables.deletionsOf(run, table, tables));
+            }
+        }
+        deletions.removeIf(deletion -> deletion.sequence() > snapshot);
+        return span.without(deletions);
+    }
+
+    private boolean any(BucketKey first, BucketKey last, boolean ifCorrupt, Predicate<Table> test) {
+        try {
+            for (Run run : runs) {
+                for (TableMeta meta : run.overlapping(first, last)) {
+                    if (test.test(tables.apply(meta.number()))) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (LogKVException.Corruption _) {
+            return ifCorrupt;
+        }
+    }
+
+    private static boolean contains(Table table, BucketKey key, long snapshot) {
+        return find(table, key, snapshot) != Table.ABSENT;
+    }
+
+    private static long find(Table table, BucketKey key, long snapshot) {
+        long hash = KeyHash.of(table.hashSeed(), key.bucket(), key.key());
+        return table.find(hash, key.bucket(), key.key(), snapshot);
+    }
+}

@@ -1,0 +1,173 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.EntryCursor;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.table.CorruptTable;
+import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.TableCursor;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rewrites one table in its place, at any level. It drops the entries that newer runs hide from
+ * every snapshot, and moves intact values out of corrupt segments. A corrupt value keeps its
+ * pointer, so that reads of it keep failing. Not thread-safe.
+ */
+public final class TableRewriter {
+
+    /** How many entries are sampled to estimate how much of a table is dead. */
+    private static final int SAMPLES = 32;
+
+    /** A rewrite in the background pays if at least this fraction of the samples is dead. */
+    private static final double DEAD_MIN = 0.25;
+
+    private final StepContext context;
+    private final Run run;
+    private final TableMeta meta;
+    private final Table table;
+    private final RunLookup newer;
+
+    /** Whether the value of the current operation is corrupt. */
+    private boolean isValueCorrupt;
+
+    public TableRewriter(StepContext context, Run run, TableMeta meta) {
+        this.context = context;
+        this.run = run;
+        this.meta = meta;
+        this.table = context.files().table(meta.number());
+        this.newer = RunLookup.above(run, context.version(), context.files()::table);
+    }
+
+    /** Returns whether any entry is dead. Reads up to the whole table. */
+    public boolean hasDeadEntry() {
+        TableCursor cursor = table.cursorForMerge(meta.first());
+        while (cursor.next() && context.progress().goesOn()) {
+            if (isDead(cursor.operation())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether enough entries are dead for a rewrite to pay, judging by samples. */
+    public boolean isWasteful() {
+        List<BucketKey> samples = table.places(SAMPLES).toList();
+        long dead = samples.stream().filter(this::isDeadAt).count();
+        return dead > 0 && dead >= DEAD_MIN * samples.size();
+    }
+
+    /** Returns whether a rewrite would leave fewer pointers into corrupt segments. */
+    public boolean releasesCorruptSegment() {
+        for (ValueReference reference : meta.references()) {
+            CorruptSegment segment = context.corruptSegments().get(reference.segment());
+            if (segment != null && reference.count() > liveCorruptValues(segment)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long liveCorruptValues(CorruptSegment segment) {
+        long count = 0;
+        for (BucketKey key : segment.keys()) {
+            if (key.compareTo(meta.first()) >= 0 && key.compareTo(meta.last()) <= 0) {
+                TableCursor versions =
+                        table.cursor(key, KeySpan.closed(key, key).to(), false, Long.MAX_VALUE);
+                while (versions.next()) {
+                    if (segment.isCorrupt(versions.operation()) && !isDead(versions.operation())) {
+                        count++;
+                    }
+                }
+            }
+        }
+        return count;
+    }
+
+    private boolean isDeadAt(BucketKey place) {
+        TableCursor cursor = table.cursor(place, null, false, Long.MAX_VALUE);
+        return cursor.next()
+                && (meta.first().compareTo(cursor.operation()) > 0 || isDead(cursor.operation()));
+    }
+
+    private boolean isDead(Operation operation) {
+        return (operation.kind() != OperationKind.DELETE
+                        && !operation.isLiveAt(context.nowMillis()))
+                || isHidden(operation);
+    }
+
+    private boolean isHidden(Operation operation) {
+        return newer.hides(BucketKey.of(operation), context.snapshots()[0]);
+    }
+
+    /** Rewrites an intact table. Returns null if the disk is too full, or the step was stopped. */
+    public @Nullable Outcome rewrite() throws IOException {
+        TableInput input = new TableInput(run.id(), meta, table);
+        return write(input, input.rangeDeletions());
+    }
+
+    /** Does the same for a corrupt table. No reader may be able to reach what it has lost. */
+    public @Nullable Outcome salvage(CorruptTable corrupt) throws IOException {
+        return write(corrupt.intactEntries(meta.first()), corrupt.rangeDeletions(meta.first()));
+    }
+
+    private @Nullable Outcome write(EntryCursor entries, List<RangeDeletion> deletions)
+            throws IOException {
+        TreeTools tools = context.tools();
+        Set<Long> sparse =
+                Relocation.inPassing(context.version(), tools.values(), context.freeBytes() / 2);
+        Set<Long> leaving = new HashSet<>(Relocation.some(sparse, meta, tools.shape().stepBytes()));
+        leaving.addAll(context.corruptSegments().keySet());
+        if (meta.properties().fileBytes() + Relocation.bytesIn(leaving, meta)
+                >= context.freeBytes()) {
+            return null;
+        }
+        Retention retention =
+                new Retention(
+                        context.snapshots(),
+                        context.nowMillis(),
+                        false,
+                        RangeDeletions.of(deletions));
+        ValueOutput values =
+                new ValueOutput(
+                        tools,
+                        context.nowMillis(),
+                        context.files()::segment,
+                        id -> !isValueCorrupt && leaving.contains(id),
+                        ValueOutput.NO_SEGMENT);
+        try (TableOutputs outputs =
+                new TableOutputs(tools, retention, values, context.progress())) {
+            while (entries.next()) {
+                if (!context.progress().goesOn()) {
+                    return null;
+                }
+                if (!isHidden(entries.operation())) {
+                    isValueCorrupt = hasCorruptValue(entries.operation());
+                    outputs.add(entries.operation(), entries.sequence());
+                }
+            }
+            List<TableMeta> tables = outputs.finish(null);
+            StepEdit edit = new StepEdit(context.version());
+            edit.remove(run.id(), meta.number());
+            outputs.segments().forEach(edit::add);
+            tables.forEach(output -> edit.add(run.id(), output));
+            return new Outcome(edit.build(), tables, outputs.segments());
+        }
+    }
+
+    private boolean hasCorruptValue(Operation operation) {
+        long id = CorruptSegment.segmentOf(operation);
+        CorruptSegment segment = context.corruptSegments().get(id);
+        return segment != null && !segment.verify(operation, context.files().segment(id));
+    }
+}

@@ -1,0 +1,175 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.EntryCursor;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.entry.RangeDeletions;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An open table that does not match its checksums: which key ranges are lost, and what is intact.
+ * Nothing is lost with the locator, or with a single bit of the index or the range deletions.
+ * Unlike {@link TableSalvage}, it accepts nothing that a checksum does not confirm. Thread-safe.
+ */
+public final class CorruptTable {
+
+    private final Table table;
+    private final LogKVException.Corruption cause;
+    private final SalvagedIndex index;
+    private final BitSet intact = new BitSet();
+    private final List<KeySpan> lost = new ArrayList<>();
+    private final RangeDeletions deletions;
+
+    private CorruptTable(Table table, LogKVException.Corruption cause) {
+        this.table = table;
+        this.cause = cause;
+        this.index = SalvagedIndex.of(table.bytes(), table.name(), table.footer(), _ -> {});
+        RangeDeletions read = MappedReads.settled(() -> readDeletions(table)).orElse(null);
+        this.deletions = read == null ? RangeDeletions.NONE : read;
+        table.readWith(index.isWhole() ? index.blocks() : null, read);
+        if (read == null) {
+            lost.add(table.span());
+        } else {
+            findLostBlocks();
+        }
+    }
+
+    /**
+     * Reads a whole table, including the parts that were verified before. If it is corrupt, its
+     * readers use the corrections from then on.
+     *
+     * @return null if it matches its checksums
+     */
+    public static @Nullable CorruptTable examine(Table table) {
+        try {
+            table.unverified().checkSums();
+            return null;
+        } catch (LogKVException.Corruption cause) {
+            return MappedReads.settled(() -> new CorruptTable(table, cause));
+        }
+    }
+
+    /** Returns the first mismatch that was found. */
+    public LogKVException.Corruption cause() {
+        return cause;
+    }
+
+    /** Returns the key ranges in which operations are lost, from a key on. */
+    public List<KeySpan> lost(BucketKey from) {
+        return lost.stream()
+                .map(span -> span.clippedTo(from, span.to()))
+                .filter(span -> !span.isEmpty())
+                .toList();
+    }
+
+    /** Returns whether an earlier examination has found the same blocks intact. */
+    public boolean hasSameLoss(@Nullable CorruptTable earlier) {
+        return earlier != null && intact.equals(earlier.intact);
+    }
+
+    /** Returns the range deletions from a key on; none if they are lost. */
+    public List<RangeDeletion> rangeDeletions(BucketKey from) {
+        return deletions.visible(from, table.properties().last(), Long.MAX_VALUE);
+    }
+
+    /** Returns a cursor over the intact blocks from a key on. It verifies them again. */
+    public EntryCursor intactEntries(BucketKey from) {
+        BlockCursor entries = newBlockCursor();
+        return new EntryCursor() {
+            private int block = -1;
+
+            @Override
+            public boolean next() {
+                while (!entries.next(Long.MAX_VALUE)) {
+                    int next = intact.nextSetBit(block + 1);
+                    if (next < 0) {
+                        return false;
+                    }
+                    block = next;
+                    entries.enter(block);
+                    entries.startAt(from);
+                }
+                return true;
+            }
+
+            @Override
+            public Operation operation() {
+                return entries.operation();
+            }
+
+            @Override
+            public long sequence() {
+                return entries.sequence();
+            }
+        };
+    }
+
+    private BlockCursor newBlockCursor() {
+        return new BlockCursor(table.contentsWith(index.blocks()));
+    }
+
+    private void findLostBlocks() {
+        BlockCursor entries = newBlockCursor();
+        int blocks = index.blocks().blocks();
+        for (int block = 0; block < blocks; block++) {
+            intact.set(block, isIntact(entries, block));
+        }
+        for (int first = intact.nextClearBit(0); first < blocks; ) {
+            int next = intact.nextSetBit(first);
+            int end = next < 0 ? blocks : next;
+            lost.add(
+                    index.isWhole()
+                            ? table.spanOfBlocks(index.blocks(), first, end - 1)
+                            : spanBetween(entries, first - 1, next));
+            first = intact.nextClearBit(end);
+        }
+    }
+
+    private boolean isIntact(BlockCursor entries, int block) {
+        if (!index.blocks().isPlausible(block, table.footer().locatorOffset())) {
+            return false;
+        }
+        try {
+            entries.enter(block);
+            return true;
+        } catch (LogKVException.Corruption _) {
+            return false;
+        }
+    }
+
+    /** Returns the keys between two intact blocks; -1 stands for an end of the table. */
+    private KeySpan spanBetween(BlockCursor entries, int before, int after) {
+        BucketKey first = table.properties().first();
+        BucketKey last = table.properties().last();
+        if (before >= 0) {
+            entries.enter(before);
+            entries.previous(Long.MAX_VALUE);
+            first = BucketKey.of(entries.operation());
+        }
+        if (after >= 0) {
+            entries.enter(after);
+            entries.next(Long.MAX_VALUE);
+            last = BucketKey.of(entries.operation());
+        }
+        return KeySpan.closed(first, last);
+    }
+
+    private static Optional<RangeDeletions> readDeletions(Table table) {
+        try {
+            return Optional.of(
+                    RangeDeletions.of(
+                            DeletionsSection.readCorrected(
+                                    table.bytes(), table.footer(), table.name())));
+        } catch (LogKVException.Corruption _) {
+            return Optional.empty();
+        }
+    }
+}

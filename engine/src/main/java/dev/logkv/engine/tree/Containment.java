@@ -1,0 +1,215 @@
+package dev.logkv.engine.tree;
+
+import dev.logkv.Event;
+import dev.logkv.LogKVException;
+import dev.logkv.Stats;
+import dev.logkv.engine.compaction.Outcome;
+import dev.logkv.engine.compaction.Quarantine;
+import dev.logkv.engine.compaction.StepContext;
+import dev.logkv.engine.compaction.TableRewriter;
+import dev.logkv.engine.read.View;
+import dev.logkv.engine.table.CorruptTable;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.SegmentMeta;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of compaction that deal with corrupt files. A corrupt table is in {@link Quarantine}
+ * until no reader can reach what it has lost; then its intact entries replace it. A corrupt value
+ * segment is emptied of its intact values, and goes with the last corrupt one. For the compaction
+ * task only.
+ */
+final class Containment {
+
+    private final Upkeep upkeep;
+    private final CorruptFiles files;
+    private final Set<String> announced = new HashSet<>();
+
+    /** The unchecked segments from before the store was opened, with their live values then. */
+    private final Map<Long, Long> uncheckedSegments = new HashMap<>();
+
+    /** The quarantined tables that the current pass has yet to check for dead entries. */
+    private final Set<Long> untrimmed = new HashSet<>();
+
+    /** Where the log began at the start of that pass, and the last request that has had a pass. */
+    private long passLog;
+
+    private long passRequest;
+
+    private CorruptFiles.Known known = CorruptFiles.Known.NONE;
+
+    Containment(Upkeep upkeep) {
+        this.upkeep = upkeep;
+        this.files = upkeep.tables().corruptFiles();
+        for (SegmentMeta segment : upkeep.tables().version().segments()) {
+            uncheckedSegments.put(segment.id(), segment.liveCount());
+        }
+    }
+
+    /** Examines what was reported since the last step; returns the corrupt files of a version. */
+    CorruptFiles.Known update(Version version) {
+        files.retain(upkeep.tables());
+        known = files.examine(version, upkeep.tables()::table);
+        return known;
+    }
+
+    /** Takes the corruption that a step has met; returns whether the next step can avoid it. */
+    boolean contain(LogKVException.Corruption cause) {
+        CorruptFiles.Known before = known;
+        files.suspectAgain(cause);
+        update(upkeep.tables().version());
+        return !before.segments().keySet().containsAll(known.segments().keySet())
+                || known.tables().entrySet().stream()
+                        .anyMatch(
+                                table ->
+                                        !table.getValue()
+                                                .hasSameLoss(before.tables().get(table.getKey())));
+    }
+
+    /** Fires one event for each corrupt file; returns whether a flush would let one of them go. */
+    boolean announce() {
+        if (known.isEmpty()) {
+            return false;
+        }
+        View view = upkeep.state().pin();
+        try {
+            List<CorruptFiles.Finding> findings = files.findings(view);
+            findings.forEach(finding -> announce(finding.file()));
+            return !view.hasSealed() && findings.stream().anyMatch(CorruptFiles.Finding::isDeleted);
+        } finally {
+            upkeep.state().unpin(view);
+        }
+    }
+
+    private void announce(Stats.CorruptFile file) {
+        if (announced.add(file.file())) {
+            String problem =
+                    file.problem()
+                            + "; the store stays writable. If its stats list key ranges for this file, delete them to clear it";
+            upkeep.health()
+                    .report(
+                            new Event.TaskFailed(
+                                    "compaction",
+                                    1,
+                                    0,
+                                    new LogKVException.Corruption(
+                                            file.file(), file.offset(), problem)));
+        }
+    }
+
+    /** Returns a version without the segments that the picker's steps cannot empty. */
+    Version forPicker(Version version) {
+        if (known.isEmpty()) {
+            return version;
+        }
+        Set<Long> pinned = new HashSet<>(known.segments().keySet());
+        quarantined(version)
+                .flatMap(table -> table.references().stream())
+                .forEach(reference -> pinned.add(reference.segment()));
+        return new Version(
+                version.log(),
+                version.nextNumber(),
+                version.runs(),
+                version.segments().stream()
+                        .filter(segment -> !pinned.contains(segment.id()))
+                        .toList(),
+                version.branch());
+    }
+
+    /** Returns whether there is a corrupt file, or a quarantine to end. */
+    boolean isNeeded(Version version) {
+        return !known.isEmpty() || Quarantine.bottomLevel(version) != Version.BOTTOM;
+    }
+
+    /** Runs a step that must come before the picker's; returns null if there is none. */
+    @Nullable Outcome isolate(StepContext context) throws IOException {
+        Version version = context.version();
+        LostRanges lost = new LostRanges(version, upkeep.tables()::table);
+        for (Run run : version.runs()) {
+            for (TableMeta meta : run.tables()) {
+                Outcome outcome = clear(context, lost, run, meta);
+                if (outcome != null) {
+                    return outcome;
+                }
+            }
+        }
+        return Quarantine.arrange(version, known.tables().keySet(), context.tools());
+    }
+
+    private @Nullable Outcome clear(StepContext context, LostRanges lost, Run run, TableMeta meta)
+            throws IOException {
+        TableRewriter rewriter = new TableRewriter(context, run, meta);
+        CorruptTable corrupt = known.tables().get(meta.number());
+        if (corrupt == null) {
+            return rewriter.releasesCorruptSegment() ? rewriter.rewrite() : null;
+        }
+        try {
+            if (!lost.of(corrupt, run, meta, context.snapshots()[0]).isEmpty()) {
+                return null;
+            }
+        } catch (LogKVException.Corruption inCatalog) {
+            files.suspect(inCatalog);
+            return null;
+        }
+        return rewriter.salvage(corrupt);
+    }
+
+    /**
+     * Rewrites an intact quarantined table to reclaim what newer runs have overwritten or deleted;
+     * returns null if there is none left to rewrite.
+     *
+     * @param request the number of a request to reclaim everything, or 0 to do only what pays
+     */
+    @Nullable Outcome trim(StepContext context, long request) throws IOException {
+        Version version = context.version();
+        if (request > passRequest || (request == 0 && version.log().number() != passLog)) {
+            passRequest = Math.max(passRequest, request);
+            passLog = version.log().number();
+            untrimmed.clear();
+            quarantined(version).forEach(table -> untrimmed.add(table.number()));
+        }
+        for (Run run : Quarantine.runs(version)) {
+            for (TableMeta meta : run.tables()) {
+                if (untrimmed.remove(meta.number()) && !known.tables().containsKey(meta.number())) {
+                    TableRewriter rewriter = new TableRewriter(context, run, meta);
+                    if (request > 0 ? rewriter.hasDeadEntry() : rewriter.isWasteful()) {
+                        return rewriter.rewrite();
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Checks one segment in which values have died since the store was opened; returns false if
+     * there is none left. No read or compaction would find a corrupt value that was deleted, but
+     * verification and backups would keep failing.
+     */
+    boolean checkSegment(Version version) throws IOException {
+        for (SegmentMeta segment : version.segments()) {
+            if (segment.liveCount() < uncheckedSegments.getOrDefault(segment.id(), 0L)) {
+                uncheckedSegments.remove(segment.id());
+                LogKVException.Corruption cause = upkeep.tables().segment(segment.id()).inspect();
+                if (cause != null) {
+                    files.suspect(cause);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Stream<TableMeta> quarantined(Version version) {
+        return Quarantine.runs(version).stream().flatMap(run -> run.tables().stream());
+    }
+}
