@@ -120,17 +120,17 @@ public final class ReadPath {
         health.checkOpen();
         long hash = KeyHash.of(hashSeed, bucket, key);
         int read = reads.begin();
+        View view = state.view();
         try {
-            View view = state.view();
             Operation found = find(view, hash, bucket, key, sequence);
             byte[] value =
                     found != null && found.isLiveAt(clock.millis())
                             ? copyOfValue(found, view)
                             : null;
-            MappedReads.settle();
+            settle(view);
             return value;
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw health.explain(view.values.causeOf(e));
         } finally {
             reads.end(read);
         }
@@ -151,10 +151,10 @@ public final class ReadPath {
                                 copyOfValue(found, view),
                                 StoreCursor.instantOf(found.expiryMillis()));
             }
-            MappedReads.settle();
+            settle(view);
             return entry;
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw health.explain(view.values.causeOf(e));
         } finally {
             state.unpin(view);
         }
@@ -177,8 +177,8 @@ public final class ReadPath {
     private List<byte @Nullable []> copies(int bucket, List<byte[]> keys, long sequence) {
         health.checkOpen();
         int read = reads.begin();
+        View view = state.view();
         try {
-            View view = state.view();
             long now = clock.millis();
             long visible = visible(sequence);
             List<byte @Nullable []> values = new ArrayList<>(keys.size());
@@ -198,10 +198,10 @@ public final class ReadPath {
                             found != null && found.isLiveAt(now) ? copyOfValue(found, view) : null);
                 }
             }
-            MappedReads.settle();
+            settle(view);
             return values;
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw health.explain(view.values.causeOf(e));
         } finally {
             reads.end(read);
         }
@@ -243,18 +243,33 @@ public final class ReadPath {
                     reads.expiresAt(found.expiryMillis());
                 }
             }
-            MappedReads.settle(); // before the function, which may do anything with it
+            settle(view); // before the function, which may do anything with it
             if (measured != 0) {
                 gets.ended(measured, began);
                 event.ended(value == null ? 0 : value.byteSize(), 0);
             }
-            R result = value == null ? null : reader.apply(value);
-            MappedReads.settle();
-            return result;
+            if (found == null || value == null) {
+                return null;
+            }
+            try {
+                R result = reader.apply(value);
+                MappedReads.settle();
+                return result;
+            } finally {
+                view.values.checkNotRecycled(found);
+            }
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw health.explain(view.values.causeOf(e));
         } finally {
             state.unpin(view);
+        }
+    }
+
+    /** Validates what was read from the mappings of a view. */
+    private static void settle(View view) {
+        MappedReads.settle();
+        if (view.guard != null) {
+            view.guard.check();
         }
     }
 
@@ -378,6 +393,7 @@ public final class ReadPath {
         long began = measured == 0 ? 0 : System.nanoTime();
         View view = state.pin();
         try {
+            settle(view);
             long visible = visible(sequence);
             BucketKey from = keys.first();
             BucketKey to = keys.end();
@@ -405,7 +421,7 @@ public final class ReadPath {
                 RangeDeletions covering = RangeDeletions.of(deletions);
                 sources.replaceAll(source -> new CoveredCursor(source, covering, reversed, passed));
             }
-            MappedReads.settle();
+            settle(view);
             return new StoreCursor(
                     MergingCursor.of(sources, reversed),
                     reversed,
@@ -420,8 +436,9 @@ public final class ReadPath {
                     began,
                     () -> state.unpin(view));
         } catch (RuntimeException | Error e) {
+            Throwable cause = view.values.causeOf(e);
             state.unpin(view);
-            throw health.explain(e);
+            throw health.explain(cause);
         }
     }
 
@@ -430,9 +447,11 @@ public final class ReadPath {
         health.checkOpen();
         View view = state.pin();
         try {
-            return Math.min(range.limit(), new CountEstimate(this, view, bucket, range).count());
+            long count = new CountEstimate(this, view, bucket, range).count();
+            settle(view);
+            return Math.min(range.limit(), count);
         } catch (RuntimeException | Error e) {
-            throw health.explain(e);
+            throw health.explain(view.values.causeOf(e));
         } finally {
             state.unpin(view);
         }

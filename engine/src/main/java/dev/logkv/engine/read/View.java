@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.ValueSegment;
 import dev.logkv.engine.log.ValueSegments;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a read looks at: the memtables of a store and its tables, the newest first. Immutable but
@@ -34,6 +36,9 @@ public final class View {
     /** What the tables point to. */
     final ValueSegments values;
 
+    /** Null in a writable store. */
+    final @Nullable RecycleGuard guard;
+
     /** How many hold this view: whoever pinned it, and the store while it is the present one. */
     private final AtomicInteger pins = new AtomicInteger(1);
 
@@ -48,6 +53,7 @@ public final class View {
         this.version = version;
         this.runs = runs;
         this.values = values;
+        this.guard = values.guard();
     }
 
     /** Returns this view with another active segment, and the index over it. */

@@ -383,7 +383,7 @@ public final class TableSet implements OpenFiles {
                         segments,
                         version(),
                         runs(version()),
-                        this.segments.of(version()));
+                        this.segments.of(version()).guardedWith(segments));
         View before = state.view();
         for (int i = 0; i < before.segments().length; i++) {
             if (!next.holds(before.segments()[i])) {
