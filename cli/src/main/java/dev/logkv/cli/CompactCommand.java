@@ -6,6 +6,7 @@ import dev.logkv.cli.console.Figures;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.WatchedWork;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,8 @@ import picocli.CommandLine.ParentCommand;
                     + " more. This rewrites much of the store. The store merges by itself, so run"
                     + " this only when it has little else to do. You can interrupt it at any time:"
                     + " what was merged stays merged.",
+            "If a corrupt file remains, everything else is compacted, the key ranges to delete are"
+                    + " printed, and the exit code is 3.",
             "In the shell, Ctrl-C only ends the waiting. The merge goes on in the background."
         },
         footer = {"", "Examples:", "  logkv compact data"})
@@ -31,11 +34,13 @@ final class CompactCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        List<Stats.CorruptFile> corrupt;
         try (Stores.Session session = store.openExisting()) {
             LogKV db = session.db();
             Stats before = db.stats();
             long started = System.nanoTime();
             compact(db, before);
+            corrupt = db.stats().corruptFiles();
             if (!quiet.isSet()) {
                 new TreeChange(before, db.stats(), System.nanoTime() - started)
                         .lines("compacted", Style.of(main.streams()))
@@ -43,6 +48,10 @@ final class CompactCommand implements Callable<Integer> {
             }
         }
         main.streams().out().flush();
+        if (!corrupt.isEmpty()) {
+            CorruptFilesText.lines(corrupt).forEach(main.streams()::say);
+            return ExitCodes.DAMAGE;
+        }
         return ExitCodes.OK;
     }
 
@@ -77,7 +86,7 @@ final class CompactCommand implements Callable<Integer> {
     private static long bytesAboveBottom(Stats stats) {
         long tables =
                 stats.tree().levels().stream()
-                        .filter(level -> !level.bottom())
+                        .takeWhile(level -> !level.bottom())
                         .mapToLong(Stats.LevelStats::liveBytes)
                         .sum();
         return tables + (stats.entries() == 0 ? 0 : stats.logBytes());

@@ -3,13 +3,15 @@ package dev.logkv.cli;
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
-import dev.logkv.cli.console.Figures;
 import dev.logkv.cli.record.KeyBounds;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -97,11 +99,9 @@ final class DeleteCommand implements Callable<Integer> {
     private int deleteRange(Range range) {
         try (Stores.Session session = store.openExisting()) {
             Bucket target = bucket.existing(session.db());
-            EntryCount count = quiet.isSet() ? null : EntryCount.of(target, range);
-            target.deleteRange(range, sync.durability());
-            if (count != null) {
-                say(count, count.number());
-            }
+            remove(
+                    () -> EntryCount.of(target, range),
+                    () -> target.deleteRange(range, sync.durability()));
         }
         return ExitCodes.OK;
     }
@@ -112,17 +112,18 @@ final class DeleteCommand implements Callable<Integer> {
         try (Stores.Session session = store.openExisting()) {
             LogKV db = session.db();
             Bucket target = bucket.existing(db);
-            long existing =
-                    quiet.isSet()
-                            ? 0
-                            : keyBytes.stream().filter(key -> exists(target, key)).count();
-            db.write(
-                    batch -> keyBytes.forEach(key -> batch.delete(target, key)), sync.durability());
-            if (!quiet.isSet()) {
-                say(Figures.count(existing), existing);
-            }
+            remove(
+                    () -> countExisting(target, keyBytes),
+                    () ->
+                            db.write(
+                                    batch -> keyBytes.forEach(key -> batch.delete(target, key)),
+                                    sync.durability()));
         }
         return ExitCodes.OK;
+    }
+
+    private static EntryCount countExisting(Bucket bucket, Set<byte[]> keys) {
+        return new EntryCount(keys.stream().filter(key -> exists(bucket, key)).count(), true);
     }
 
     /** Does not read the value, which may be large. */
@@ -133,7 +134,21 @@ final class DeleteCommand implements Callable<Integer> {
         }
     }
 
-    private void say(Object count, long number) {
-        main.streams().say("removed " + count + (number == 1 ? " key" : " keys"));
+    private void remove(Supplier<EntryCount> counter, Runnable deletion) {
+        String summary = quiet.isSet() ? null : summary(counter);
+        deletion.run();
+        if (summary != null) {
+            main.streams().say(summary);
+        }
+    }
+
+    /** A count that fails must not prevent the deletion, which is how corruption is cleared. */
+    private static String summary(Supplier<EntryCount> counter) {
+        try {
+            EntryCount count = counter.get();
+            return "removed " + count + (count.number() == 1 ? " key" : " keys");
+        } catch (LogKVException.Corruption cause) {
+            return "removed an unknown number of keys: " + cause.getMessage();
+        }
     }
 }

@@ -41,6 +41,11 @@ final class StatsText {
             lines.add("");
             add(lines, style, "Background tasks", tasks(stats).render(style));
         }
+        if (!stats.corruptFiles().isEmpty()) {
+            lines.add("");
+            lines.add(style.bad("Corrupt files"));
+            lines.addAll(CorruptFilesText.lines(stats.corruptFiles()));
+        }
         stats.readOnlyReason()
                 .ifPresent(reason -> lines.add(style.bad("The store is read-only: " + reason)));
         return lines;

@@ -49,6 +49,7 @@ class LogKVMetricsTest {
                 .isZero();
         assertThat(registry.get("logkv.syncs").functionCounter().count()).isPositive();
         assertThat(gauge("logkv.disk")).isPositive();
+        assertThat(gauge("logkv.corrupt")).isZero();
         assertThat(gauge("logkv.writable")).isEqualTo(1);
     }
 

@@ -2,11 +2,15 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.ValuePointer;
 import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.table.CorruptTable;
+import dev.logkv.engine.version.TableMeta;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -20,6 +24,9 @@ public final class CorruptSegment {
 
     /** The keys of the corrupt values, by the offsets of the values. */
     private final Map<Long, BucketKey> values = new ConcurrentHashMap<>();
+
+    /** The numbers of the corrupt tables whose values were verified. */
+    private final Set<Long> verifiedTables = ConcurrentHashMap.newKeySet();
 
     public CorruptSegment(long id, LogKVException.Corruption cause) {
         this.id = id;
@@ -38,7 +45,21 @@ public final class CorruptSegment {
 
     /** Returns those of the keys whose newest operation in these runs has a corrupt value. */
     public List<BucketKey> currentKeys(RunLookup runs) {
-        return keys().stream().filter(key -> runs.isNewest(key, this::isCorrupt)).toList();
+        return keys().stream()
+                .filter(key -> runs.newest(key).filter(this::isCorrupt).isPresent())
+                .toList();
+    }
+
+    /** Verifies, once, the values of a corrupt table, which cannot be rewritten to find them. */
+    public void verifyValuesOf(TableMeta meta, CorruptTable table, OpenFiles files) {
+        if (Relocation.bytesIn(Set.of(id), meta) > 0 && verifiedTables.add(meta.number())) {
+            EntryCursor entries = table.intactEntries(meta.first());
+            while (entries.next()) {
+                if (segmentOf(entries.operation()) == id) {
+                    verify(entries.operation(), files.segment(id));
+                }
+            }
+        }
     }
 
     /** Verifies the value of an operation, and records it if it is corrupt. */

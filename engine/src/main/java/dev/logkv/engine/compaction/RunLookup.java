@@ -13,6 +13,7 @@ import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -57,26 +58,25 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 false,
                 table ->
                         contains(table, key, snapshot)
-                                || table.rangeDeletions()
-                                                .covering(key.bucket(), key.key(), snapshot)
-                                        != RangeDeletions.NOT_COVERED);
+                                || covering(table, key, snapshot) != RangeDeletions.NOT_COVERED);
     }
 
-    /** Returns whether the newest entry on a key passes a test, ignoring range deletions. */
-    boolean isNewest(BucketKey key, Predicate<Operation> test) {
-        Operation newest = new Operation();
-        return any(
-                        key,
-                        key,
-                        false,
-                        table -> {
-                            long place = find(table, key, Long.MAX_VALUE);
-                            if (place != Table.ABSENT) {
-                                table.read(place, newest);
-                            }
-                            return place != Table.ABSENT;
-                        })
-                && test.test(newest);
+    /** Returns the entry that a read of a key would find, if it finds one. */
+    Optional<Operation> newest(BucketKey key) {
+        List<Operation> found = new ArrayList<>();
+        any(
+                key,
+                key,
+                false,
+                table -> {
+                    long place = find(table, key, Long.MAX_VALUE);
+                    long covering = covering(table, key, Long.MAX_VALUE);
+                    if (place != Table.ABSENT && table.sequenceAt(place) >= covering) {
+                        found.add(table.read(place, new Operation()));
+                    }
+                    return place != Table.ABSENT || covering != RangeDeletions.NOT_COVERED;
+                });
+        return found.stream().findFirst();
     }
 
     /** Returns the parts of a span that no range deletion covers for a snapshot. */
@@ -108,6 +108,10 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
 
     private static boolean contains(Table table, BucketKey key, long snapshot) {
         return find(table, key, snapshot) != Table.ABSENT;
+    }
+
+    private static long covering(Table table, BucketKey key, long snapshot) {
+        return table.rangeDeletions().covering(key.bucket(), key.key(), snapshot);
     }
 
     private static long find(Table table, BucketKey key, long snapshot) {

@@ -152,6 +152,9 @@ final class Containment {
         if (corrupt == null) {
             return rewriter.releasesCorruptSegment() ? rewriter.rewrite() : null;
         }
+        known.segments()
+                .values()
+                .forEach(segment -> segment.verifyValuesOf(meta, corrupt, context.files()));
         try {
             if (!lost.of(corrupt, run, meta, context.snapshots()[0]).isEmpty()) {
                 return null;
