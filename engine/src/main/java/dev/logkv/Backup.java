@@ -52,8 +52,9 @@ public final class Backup {
 
     /**
      * Returns the same backups, of which {@code restoreUntil} looks at one line of history. A store
-     * that was restored goes on in a line of its own, so there can be several for one moment.
-     * Otherwise the newest line counts that begins before the moment.
+     * that was restored or repaired continues in a line of its own, so there can be several for one
+     * moment. By default a time is looked up in the line that was in use then, and a sequence
+     * number in the newest line that begins before it.
      *
      * @param wanted as {@link Entry#line} has it
      */
@@ -65,17 +66,30 @@ public final class Backup {
     }
 
     /**
+     * Returns the same backups, for a copy that replaces the store they were made of. {@link
+     * #create} and {@link #follow} accept the copy although the original is still there, and {@link
+     * #prune} counts all earlier backups as the copy's from then on. One backup made this way is
+     * enough.
+     */
+    public Backup adopting() {
+        return new Backup(repository.adopting(), listener, line);
+    }
+
+    /**
      * Makes a backup of a store as it is now, durable when this returns. The store may be open, in
      * this process or in another one, and goes on meanwhile. Buffered writes belong to the backup
      * once they are synced.
      *
-     * <p>What the backup needs and the directory does not have is read to its end and checked. If
-     * this fails, the earlier backups stay as they are, and another attempt goes on where this one
-     * has stopped.
+     * <p>The whole store is read. New files are checked and copied. Shared files are compared with
+     * their copies in the directory, and copies that are corrupt or missing are written again,
+     * which heals earlier backups too. If this fails, the earlier backups stay as they are, and
+     * another attempt goes on where this one has stopped.
      *
      * @param store directory of the store
-     * @throws IllegalArgumentException if there is no store, or if the directory has backups of
-     *     another one
+     * @throws IllegalArgumentException if there is no store, if the directory has backups of
+     *     another one, or if the store is a copy whose original is backed up there and still
+     *     exists; see {@link #adopting}. A restored copy is accepted if its original was not
+     *     written since the restore
      * @throws LogKVException.Corruption if the store is damaged
      */
     public Created create(Path store) {
@@ -105,7 +119,7 @@ public final class Backup {
      *
      * @param store directory of the store, which may be open
      * @param every time from one backup to the next
-     * @param keep how many backups stay; older ones are deleted
+     * @param keep how many scheduled backups stay, see {@link #prune}
      * @param goesOn called on this thread after each step, with the newest backup; returns whether
      *     to go on. To interrupt the thread has no effect
      * @throws LogKVException for the same reasons as {@link #create}. What was copied stays, and
@@ -120,14 +134,22 @@ public final class Backup {
         return repository.list();
     }
 
-    /** Reads all that the backups need, and compares it with its checksums. Changes nothing. */
+    /**
+     * Reads all that the backups need, and compares it with its checksums. Changes no backup.
+     *
+     * @throws IllegalArgumentException if there is no backup
+     */
     public Verified verify() {
         return repository.verify(listener);
     }
 
     /**
      * Deletes all but the newest backups, and what only the others needed. Backups whose own file
-     * is damaged do not count; they go when they are older than those that stay.
+     * is damaged do not count, nor do {@linkplain Entry#isExtra extra} ones; they go when they are
+     * older than those that stay. If the directory has backups of several {@linkplain Entry#store
+     * copies of a store}, each keeps this many.
+     *
+     * <p>Deletes nothing while a restore is running in any process; see {@link Pruned#isDeferred}.
      *
      * @param keep how many stay, at least 1
      */
@@ -140,6 +162,8 @@ public final class Backup {
      *
      * @param target directory for the store, new or empty. If this fails, nothing is left there
      * @throws LogKVException.Corruption if something that is needed is damaged
+     * @throws IllegalArgumentException if there is none, or it is of a copy whose original is
+     *     backed up here too
      */
     public Restored restore(Path target) {
         return repository.restore(target, new Moment.Newest(), listener);
@@ -158,8 +182,9 @@ public final class Backup {
      * Restores a store as it was at a moment: up to the last batch with that time or an earlier
      * one. Entries that have expired since are absent.
      *
-     * @throws IllegalArgumentException if the backups do not have this moment; the message names
-     *     the nearest ones
+     * @throws IllegalArgumentException if the backups do not have this moment, or if it is
+     *     ambiguous because a clock was wrong or two lines of history were in use then; the message
+     *     says what can be restored instead
      */
     public Restored restoreUntil(Path target, Instant time) {
         return repository.restore(target, new Moment.AtTime(time.toEpochMilli()), line, listener);
@@ -181,7 +206,7 @@ public final class Backup {
      * @param number of the backup, from 1 on
      * @param sequence sequence number of the newest operation in it
      * @param time when that was written, or a little later
-     * @param newBytes how much the directory did not have before
+     * @param newBytes how much the directory did not have before, or had corrupt
      * @param sharedBytes how much it had from earlier backups
      * @param duration how long it took
      */
@@ -218,9 +243,29 @@ public final class Backup {
      * @param sequence sequence number of the newest operation in it
      * @param time when that was written, or a little later
      * @param bytes length of the files that it needs, shared or not
+     * @param store which copy of the store it was made of, from 1 on. A store stays the same when
+     *     it is renamed, or restored or repaired in its place
+     * @param source host and path of the store, for display; empty if the backup does not record
+     *     them
+     * @param isExtra whether a bulk load or a gap in the log forced it between the requested
+     *     backups
      */
     public record Entry(
-            long number, int line, Instant made, long sequence, Instant time, long bytes) {}
+            long number,
+            int line,
+            Instant made,
+            long sequence,
+            Instant time,
+            long bytes,
+            int store,
+            String source,
+            boolean isExtra) {
+
+        /** A requested backup of the only store, whose source is unknown. */
+        public Entry(long number, int line, Instant made, long sequence, Instant time, long bytes) {
+            this(number, line, made, sequence, time, bytes, 1, "", false);
+        }
+    }
 
     /**
      * Moments without a gap. The store can be restored to each batch between the first and the last
@@ -277,8 +322,15 @@ public final class Backup {
      *
      * @param backups how many backups
      * @param bytes how much space is free again
+     * @param isDeferred whether backups were left for a later call, because a restore is running
      */
-    public record Pruned(int backups, long bytes) {}
+    public record Pruned(int backups, long bytes, boolean isDeferred) {
+
+        /** The result of a prune that was not deferred. */
+        public Pruned(int backups, long bytes) {
+            this(backups, bytes, false);
+        }
+    }
 
     /**
      * A store that was restored.

@@ -20,7 +20,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "REPOSITORY is a directory that takes any number of backups of one store. They share"
                     + " their files, so each takes only the space of what is new.",
-            "Everything that is copied is checked. If the store is damaged, no backup is made, and"
+            "The whole store is read and checked, and corrupt copies in REPOSITORY are written again."
+                    + " If the store is damaged, no backup is made, and"
                     + " the earlier ones stay as they are. If the command is interrupted, run it"
                     + " again: what was copied is not copied again.",
             "With --follow, the command runs until Ctrl-C. It copies what is written to the store"
@@ -51,7 +52,9 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "Keep the newest N backups, and delete older ones. Default: keep all.")
+            description =
+                    "Keep the newest N backups, and delete older ones. Those that a bulk load has"
+                            + " forced do not count. Default: keep all.")
     private @Nullable Integer keep;
 
     @Option(
@@ -62,6 +65,13 @@ final class BackupCommand implements Callable<Integer> {
                     "Have the store keep up to SIZE of its log for the next backup, such as 500M or"
                             + " 2G. Then all moments between the two can be restored. 0 ends that.")
     private @Nullable Long keepLog;
+
+    @Option(
+            names = "--adopt",
+            description =
+                    "This store is a copy that replaces the one in the backups: accept it, and"
+                            + " let --keep delete the earlier backups as its own. Needed once.")
+    private boolean adopt;
 
     @Option(names = "--follow", description = "Go on until Ctrl-C.")
     private boolean follow;
@@ -85,7 +95,7 @@ final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage("--follow has the store keep its log; leave out --keep-log");
         }
         Path directory = store.existingDirectory();
-        Backup backup = Backup.in(repository);
+        Backup backup = adopt ? Backup.in(repository).adopting() : Backup.in(repository);
         if (follow) {
             return new FollowedStore(main.streams(), backup, repository)
                     .run(
@@ -107,6 +117,9 @@ final class BackupCommand implements Callable<Integer> {
         }
         if (keep != null) {
             Backup.Pruned pruned = backup.prune(keep);
+            if (pruned.isDeferred()) {
+                main.streams().say("no backup was deleted, because a restore is running");
+            }
             if (pruned.backups() > 0 && !quiet.isSet()) {
                 out.line(
                         "deleted %s older backups, %s are free again"
@@ -116,6 +129,7 @@ final class BackupCommand implements Callable<Integer> {
             }
         }
         out.flush();
+        BackupStores.warning(backup.list()).ifPresent(main.streams()::say);
         return ExitCodes.OK;
     }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
                     + " that 'logkv restore --until' accepts. All times are UTC.",
             "With --verify, every file that the backups need is read and compared with its"
                     + " checksum. If anything is damaged or missing, the exit code is 3, and the"
-                    + " last line says which backups can be restored."
+                    + " last line says which backups can be restored. Without any backup it is 2."
         },
         footer = {
             "",
@@ -63,6 +63,7 @@ final class BackupsCommand implements Callable<Integer> {
             print(listing, verified, out);
         }
         out.flush();
+        BackupStores.warning(listing).ifPresent(main.streams()::say);
         boolean isSound = verified == null ? listing.damaged().isEmpty() : verified.isSound();
         return isSound ? ExitCodes.OK : ExitCodes.DAMAGE;
     }

@@ -50,6 +50,9 @@ final class BackupsJson {
         json.writeNumberProperty("sequence", backup.sequence());
         json.writeStringProperty("time", backup.time().toString());
         json.writeNumberProperty("bytes", backup.bytes());
+        json.writeNumberProperty("store", backup.store());
+        json.writeStringProperty("source", backup.source());
+        json.writeBooleanProperty("isExtra", backup.isExtra());
         json.writeEndObject();
     }
 

@@ -25,7 +25,8 @@ import picocli.CommandLine.ParentCommand;
                     + " and checked before the store is written. If the command fails, TARGET is as"
                     + " it was before. If it is interrupted, run it again.",
             "'logkv backups' lists the moments that can be restored. A restored store goes on in"
-                    + " another line of history, so that a moment can be in several.",
+                    + " another line of history, so that a moment can be in several. A time that"
+                    + " is ambiguous, for example because a clock was wrong, is refused.",
             "To put a store back to an earlier moment, stop the program that uses it, restore into"
                     + " a new directory, and give that the place of the old one."
         },
@@ -71,21 +72,14 @@ final class RestoreCommand implements Callable<Integer> {
 
         @Option(names = "--backup", paramLabel = "N", description = "Restore this backup.")
         private @Nullable Long backup;
-
-        private boolean isIn(Backup.Span span) {
-            return time == null
-                    ? span.firstSequence() <= requireNonNull(sequence)
-                            && span.lastSequence() >= sequence
-                    : !time.isBefore(span.first()) && !time.isAfter(span.last());
-        }
     }
 
     @Option(
             names = "--line",
             paramLabel = "N",
             description =
-                    "With --until or --sequence: the line of history to look in. Default: the newest"
-                            + " one that begins before the moment.")
+                    "With --until or --sequence: the line of history to look in. Default: the one"
+                            + " in use at that time, or the newest that begins before that sequence number.")
     private @Nullable Integer line;
 
     @Mixin private QuietArgument quiet;
@@ -104,8 +98,11 @@ final class RestoreCommand implements Callable<Integer> {
             main.streams().out().line(words(restored));
         }
         main.streams().out().flush();
-        if (line == null && moment != null && moment.backup == null) {
-            tellOtherLines(restored, moment);
+        Backup.Listing listing = Backup.in(repository).list();
+        if (moment == null) {
+            BackupStores.warning(listing).ifPresent(main.streams()::say);
+        } else if (line == null && moment.sequence != null) {
+            tellOtherLines(listing, restored, moment.sequence);
         }
         return ExitCodes.OK;
     }
@@ -121,8 +118,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     /** Somebody who has restored a wrong moment once wants the history before that. */
-    private void tellOtherLines(Backup.Restored restored, Moment wanted) {
-        Backup.Listing listing = Backup.in(repository).list();
+    private void tellOtherLines(Backup.Listing listing, Backup.Restored restored, long sequence) {
         int own =
                 listing.backups().stream()
                         .filter(entry -> entry.number() == restored.backup())
@@ -131,7 +127,11 @@ final class RestoreCommand implements Callable<Integer> {
                         .orElse(0);
         String others =
                 listing.spans().stream()
-                        .filter(span -> span.line() != own && wanted.isIn(span))
+                        .filter(
+                                span ->
+                                        span.line() != own
+                                                && span.firstSequence() <= sequence
+                                                && sequence <= span.lastSequence())
                         .map(span -> "--line " + span.line())
                         .distinct()
                         .sorted()

@@ -117,6 +117,21 @@ class BackupTest {
     }
 
     @Test
+    void backup_ofACopy_isRefusedOrKeptApart_untilItAdopts() {
+        Path store = store();
+        Path backups = temp.resolve("backups");
+        Path copy = temp.resolve("copy");
+        Path restored = temp.resolve("restored");
+        ok("backup", store, backups);
+        ok("checkpoint", store, copy);
+        assertFails(2, "--adopt", "backup", copy, backups);
+        ok("restore", backups, restored);
+        assertThat(ok("backup", restored, backups, "--keep", 1).err()).contains("2 copies");
+        assertThat(ok("backup", copy, backups, "--keep", 1, "--adopt").out())
+                .contains("deleted 2 older backups");
+    }
+
+    @Test
     void backup_follow_copiesUntilItIsInterrupted() throws Exception {
         Path store = store();
         Path backups = temp.resolve("backups");

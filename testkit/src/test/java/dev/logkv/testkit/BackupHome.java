@@ -122,6 +122,11 @@ final class BackupHome {
         return backups().create(path, ProgressListener.NONE);
     }
 
+    /** Makes a backup of this store, although the backups are of a copy of it. */
+    Backup.Created adopt() {
+        return backups().adopting().create(path, ProgressListener.NONE);
+    }
+
     /** Restores a moment, compares the store with the history, and deletes it. */
     Backup.Restored check(Moment moment) throws IOException {
         return check(fs, moment);

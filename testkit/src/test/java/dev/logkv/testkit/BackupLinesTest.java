@@ -159,9 +159,8 @@ class BackupLinesTest {
         home.close();
     }
 
-    /** The times in the log do not go back, and neither do the moments. */
     @Test
-    void restore_afterTheClockWasSetBack_hasEveryMomentInOrder() throws IOException {
+    void restore_afterTheClockWasSetBack_hasEverySequenceNumber() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
         home.create();
         for (int i = 0; i < 30; i++) {
@@ -178,14 +177,6 @@ class BackupLinesTest {
         home.create();
         Backup.Span span = home.backups().list().spans().getFirst();
         assertThat(span.firstSequence()).isZero();
-        long last = 0;
-        for (long at = span.first().toEpochMilli();
-                at <= span.last().toEpochMilli();
-                at += 30_000) {
-            long sequence = home.check(new Moment.AtTime(at)).sequence();
-            assertThat(sequence).isGreaterThanOrEqualTo(last);
-            last = sequence;
-        }
         for (long sequence = 0; sequence <= span.lastSequence(); sequence++) {
             if (home.history.pointOf(sequence) >= 0) {
                 assertThat(home.check(new Moment.AtSequence(sequence)).sequence())
@@ -213,9 +204,9 @@ class BackupLinesTest {
                 new BackupHome(
                         fs, COPY, home.history.upTo(home.history.pointOf(first)), home.clock, 9);
         write(copy, 2);
-        copy.create();
+        copy.adopt();
         write(home, 3);
-        home.create();
+        home.adopt();
 
         assertThat(home.backups().verify(ProgressListener.NONE).problems()).isEmpty();
         home.check(new Moment.OfBackup(2));

@@ -96,12 +96,12 @@ class BackupTest {
         for (int i = 0; i < 3; i++) {
             write(home, 7);
             write(copy, 7);
-            home.create();
-            copy.create();
+            home.adopt();
+            copy.adopt();
             flush(home);
             flush(copy);
-            home.create();
-            copy.create();
+            home.adopt();
+            copy.adopt();
         }
         for (int number = 1; number < 14; number++) {
             (number % 2 == 0 ? home : copy).check(new Moment.OfBackup(number));
@@ -126,7 +126,7 @@ class BackupTest {
         write(copy, 2);
         flush(copy);
         write(copy, 1);
-        copy.create();
+        copy.adopt();
 
         assertThat(home.check(new Moment.OfBackup(2)).sequence()).isEqualTo(last);
         copy.check(new Moment.OfBackup(3));

@@ -100,7 +100,7 @@ class BackupsAtOnceTest {
 
     /** A file that is deleted may come back with the same name, of another line of history. */
     @Test
-    void restore_whileAnotherProcessReplacesFiles_isRightOrFails() throws IOException {
+    void restore_whileAnotherProcessReplacesFiles_succeedsOnceItHasBegun() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
         write(10);
         home.driver.perform(new StoreAction.Flush());
@@ -127,7 +127,7 @@ class BackupsAtOnceTest {
                                 home.driver.perform(new StoreAction.Compact());
                                 home.create();
                                 home.backups().prune(1);
-                                copy.create();
+                                copy.adopt();
                             });
             try {
                 Backup.Restored restored =
@@ -136,7 +136,8 @@ class BackupsAtOnceTest {
                 assertThat(restored.sequence()).isEqualTo(first);
                 home.checkRestored(fs, first);
                 BackupHome.delete(fs, RESTORED);
-            } catch (LogKVException | IllegalArgumentException e) {
+            } catch (IllegalArgumentException e) {
+                assertThat(e).hasMessage("there is no backup 1");
                 failed++;
                 assertThat(fs.isDirectory(RESTORED)).isFalse();
             }

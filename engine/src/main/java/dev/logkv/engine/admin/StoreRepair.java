@@ -24,6 +24,7 @@ import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.ReadableDirectory;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.SegmentFactory;
 import dev.logkv.engine.log.StoredLog;
 import dev.logkv.engine.memtable.Memtable;
@@ -34,6 +35,7 @@ import dev.logkv.engine.table.TableWriter;
 import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.Manifest;
+import dev.logkv.engine.version.StoreIds;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
@@ -87,7 +89,7 @@ final class StoreRepair {
 
     /**
      * @param target empty, and locked like the source
-     * @param storeId of the new store
+     * @param storeId random; the id of the new store is made of this and the original's
      * @param nowMillis when its log begins, in milliseconds since the epoch
      */
     StoreRepair(
@@ -120,6 +122,12 @@ final class StoreRepair {
      */
     RepairReport run() throws IOException {
         Inventory inventory = Inventory.of(source, files, report);
+        settings =
+                new TableSettings(
+                        StoreIds.repaired(inventory.storeId(), settings.storeId()),
+                        settings.hashSeed(),
+                        settings.blockBytes(),
+                        null);
         try (Arena arena = source.newArena()) {
             progress.expect(source, inventory.tables(), files.segments());
             for (Inventory.FoundTable table : inventory.tables()) {
@@ -144,6 +152,9 @@ final class StoreRepair {
             throw new IOException("cannot read the store that is to be repaired", e);
         }
         files.holds().forEach(name -> report.note(name + " holds the old log, and is left out"));
+        if (!LostFeeds.namesIn(source).isEmpty()) {
+            report.note("named feeds cannot resume in the repaired store, and are marked as lost");
+        }
         files.unknown()
                 .forEach(name -> report.note(name + " is not a file of a store, and is left out"));
         return report;
@@ -247,6 +258,7 @@ final class StoreRepair {
         }
         tables.sort(Comparator.comparing(TableMeta::first));
         SegmentFactory.writeFirst(target, settings.storeId(), nowMillis);
+        LostFeeds.mark(target, settings.storeId(), LostFeeds.namesIn(source), nowMillis);
         target.sync();
         Manifest.create(target, settings.storeId(), settings.hashSeed(), version(tables)).close();
     }

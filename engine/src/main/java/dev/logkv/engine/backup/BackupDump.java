@@ -30,6 +30,16 @@ public final class BackupDump {
         text.line("  store           %s", backup.storeId());
         text.line("  branch          %s", backup.version().branch());
         text.line("  made            %s", Instant.ofEpochMilli(backup.madeMillis()));
+        Lineage lineage = backup.lineage();
+        if (lineage.location().isKnown()) {
+            text.line("  source          %s", printable(lineage.location().text()));
+            text.line(
+                    "  series          from backup %d%s",
+                    lineage.series(), lineage.isAdopting() ? ", and all before it" : "");
+            text.line("  timeline        %d", lineage.fork().number());
+            text.line("  kind            %s", backup.isExtra() ? "extra" : "scheduled");
+            text.line("  feeds           %s", printable(String.join(", ", backup.feeds())));
+        }
         text.line("  log kept        %,d bytes", backup.heldBytes());
         text.line(
                 "  tables          %,d in %,d runs",
@@ -50,6 +60,10 @@ public final class BackupDump {
                     Instant.ofEpochMilli(part.createdMillis()),
                     Instant.ofEpochMilli(part.lastMillis()));
         }
+    }
+
+    private static String printable(String stored) {
+        return stored.replaceAll("\\p{C}", "?");
     }
 
     private static void line(StoredFile stored, DumpText text) throws IOException {

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.version.VersionFormat;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** The layout of a backup's own file. Byte map: docs/format/backup.md. */
@@ -24,8 +26,16 @@ final class BackupFormat {
     /** Bytes of the header. On disk: never change. */
     static final int HEADER_BYTES = 92;
 
-    /** Newest version that this release reads, and the one that it writes. */
-    static final short VERSION = 1;
+    /** Newest version that this release reads, and the one of new backups. */
+    static final short VERSION = 2;
+
+    // Flags of version 2. On disk: never renumber.
+    private static final int EXTRA = 1;
+    private static final int ADOPTING = 2;
+    private static final int EXACT_FORK = 4;
+
+    /** Bytes of the lineage without its texts. */
+    private static final int LINEAGE_BYTES = 40;
 
     private static final int HASH_SEED = 40;
     private static final int MADE_MILLIS = 48;
@@ -43,9 +53,12 @@ final class BackupFormat {
 
     private BackupFormat() {}
 
+    /** Returns the bytes of a backup. One that was read in version 1 stays in that version. */
     static byte[] toBytes(StoredBackup backup) {
         byte[] version = VersionFormat.toBytes(backup.version());
-        int length = HEADER_BYTES + version.length;
+        boolean hasLineage = backup.lineage().location().isKnown();
+        byte[] lineage = hasLineage ? lineageBytes(backup) : new byte[0];
+        int length = HEADER_BYTES + version.length + lineage.length;
         for (StoredFile file : backup.files()) {
             length += FILE_ENTRY_BYTES + file.name().length();
         }
@@ -57,11 +70,12 @@ final class BackupFormat {
         body.put(version);
         backup.files().forEach(file -> put(file, body));
         backup.parts().forEach(part -> put(part, body));
+        body.put(lineage);
         MemorySegment header = MemorySegment.ofArray(bytes);
         Envelope.write(
                 header,
                 Envelope.KIND_BACKUP,
-                VERSION,
+                hasLineage ? VERSION : 1,
                 HEADER_BYTES,
                 backup.storeId(),
                 backup.number());
@@ -74,6 +88,34 @@ final class BackupFormat {
         header.set(Layouts.U32, PARTS, backup.parts().size());
         header.set(Layouts.U32, BODY_CHECKSUM, bodyChecksum(bytes));
         Envelope.seal(header, HEADER_BYTES);
+        return bytes;
+    }
+
+    private static byte[] lineageBytes(StoredBackup backup) {
+        Lineage lineage = backup.lineage();
+        List<byte[]> texts =
+                Stream.concat(
+                                Stream.of(lineage.location().host(), lineage.location().path()),
+                                backup.feeds().stream())
+                        .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                        .toList();
+        byte[] bytes =
+                new byte
+                        [LINEAGE_BYTES
+                                + texts.stream()
+                                        .mapToInt(text -> Integer.BYTES + text.length)
+                                        .sum()];
+        ByteBuffer out = buffer(bytes, 0, bytes.length);
+        out.putInt(
+                (backup.isExtra() ? EXTRA : 0)
+                        | (lineage.isAdopting() ? ADOPTING : 0)
+                        | (lineage.fork().isExact() ? EXACT_FORK : 0));
+        out.putInt(backup.feeds().size());
+        out.putLong(lineage.series());
+        out.putLong(lineage.fork().number());
+        out.putLong(lineage.fork().millis());
+        out.putLong(lineage.location().inode());
+        texts.forEach(text -> out.putInt(text.length).put(text));
         return bytes;
     }
 
@@ -147,6 +189,19 @@ final class BackupFormat {
             parts.add(part(lists));
         }
         checkLog(version, parts);
+        int flags = 0;
+        Lineage lineage = Lineage.UNKNOWN;
+        List<String> feeds = new ArrayList<>();
+        if (Envelope.version(header) < VERSION) {
+            feeds.add(LostFeeds.ANY);
+        } else {
+            flags = lists.getInt();
+            int feedCount = lists.getInt();
+            lineage = lineage(lists, flags);
+            while (feeds.size() < feedCount) {
+                feeds.add(text(lists));
+            }
+        }
         if (lists.hasRemaining()) {
             throw new IllegalArgumentException("more bytes follow");
         }
@@ -158,7 +213,28 @@ final class BackupFormat {
                 header.get(Layouts.U64, HELD_BYTES),
                 version,
                 files,
-                parts);
+                parts,
+                lineage,
+                (flags & EXTRA) != 0,
+                feeds);
+    }
+
+    private static Lineage lineage(ByteBuffer in, int flags) {
+        long series = in.getLong();
+        Lineage.Fork fork = new Lineage.Fork(in.getLong(), in.getLong(), (flags & EXACT_FORK) != 0);
+        long inode = in.getLong();
+        Location location = new Location(text(in), text(in), inode);
+        if (!location.isKnown()) {
+            throw new IllegalArgumentException("the path of the store is empty");
+        }
+        return new Lineage(location, series, (flags & ADOPTING) != 0, fork);
+    }
+
+    private static String text(ByteBuffer in) {
+        int length = in.getInt();
+        byte[] bytes = new byte[Objects.checkIndex(length, in.remaining() + 1)];
+        in.get(bytes);
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** Checks that the log goes on after the tables, without a gap. */

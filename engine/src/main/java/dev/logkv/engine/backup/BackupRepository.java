@@ -4,13 +4,13 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.admin.CallerProgress;
-import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  */
 public final class BackupRepository {
 
-    /** In the place of a line of history: the newest that begins before a moment. */
+    /** In the place of a line of history: the one that a moment belongs to. */
     public static final int ANY_LINE = 0;
 
     /** How long a store that is followed is left alone after each look, in nanoseconds. */
@@ -53,11 +53,16 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             Path path) {
-        this.fileSystem = fileSystem;
+        this(scheduler, clock, random, new Places(fileSystem, path, false));
+    }
+
+    private BackupRepository(
+            Scheduler scheduler, InstantSource clock, RandomGenerator random, Places places) {
+        this.fileSystem = places.fileSystem();
         this.scheduler = scheduler;
         this.clock = clock;
         this.random = random;
-        this.places = new Places(fileSystem, path);
+        this.places = places;
     }
 
     /** Works on the real file system. */
@@ -68,6 +73,12 @@ public final class BackupRepository {
                 InstantSource.system(),
                 new SecureRandom(),
                 path);
+    }
+
+    /** See {@link Backup#adopting}. */
+    public BackupRepository adopting() {
+        return new BackupRepository(
+                scheduler, clock, random, new Places(fileSystem, places.path(), true));
     }
 
     /** See {@link Backup#create}. */
@@ -131,26 +142,18 @@ public final class BackupRepository {
             Path store, Directory directory, long began, ProgressListener listener)
             throws IOException {
         long madeMillis = clock.millis();
-        try (StoredState state = StoredState.open(fileSystem, store, madeMillis)) {
-            Contents contents = Sweep.unfinished(directory);
-            places.checkStore(store, state, contents);
-            contents = BeforeLoad.add(fileSystem, store, state, directory, contents, madeMillis);
-            long bytes = BackupWriter.bytes(state);
-            LogHold hold = places.hold(store);
-            BackupWriter writer =
-                    new BackupWriter(
-                            directory, contents, state, hold, new Passage(listener, bytes));
-            StoredBackup made = writer.write(madeMillis);
-            Sweep.unneeded(directory);
-            release(hold, made, madeMillis);
-            return new Backup.Created(
-                    made.number(),
-                    made.sequence(),
-                    Instant.ofEpochMilli(made.lastMillis()),
-                    writer.newBytes(),
-                    made.namedBytes() - writer.newBytes(),
-                    Duration.ofNanos(System.nanoTime() - began));
-        }
+        BackupWriter.Written written =
+                BackupWriter.backUp(places, store, directory, madeMillis, false, listener);
+        StoredBackup made = written.backup();
+        Sweep.unneeded(directory);
+        release(places.hold(store), made, madeMillis);
+        return new Backup.Created(
+                made.number(),
+                made.sequence(),
+                Instant.ofEpochMilli(made.lastMillis()),
+                written.newBytes(),
+                made.namedBytes() - written.newBytes(),
+                Duration.ofNanos(System.nanoTime() - began));
     }
 
     private static void release(LogHold hold, StoredBackup made, long nowMillis) {
@@ -180,6 +183,14 @@ public final class BackupRepository {
                 listener,
                 told -> {
                     try (Directory directory = places.open()) {
+                        Backup.Verified verified = RepositoryCheck.run(directory, told);
+                        if (!verified.isSound() || !verified.sound().isEmpty()) {
+                            return verified;
+                        }
+                    }
+                    // All that was read has been pruned meanwhile. Only this second pass defers
+                    // pruning, or a regular verification could keep it from ever happening.
+                    try (Directory directory = places.openShared()) {
                         return RepositoryCheck.run(directory, told);
                     }
                 });
@@ -220,14 +231,21 @@ public final class BackupRepository {
             Path target, Moment moment, int line, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         places.checkTarget(target);
-        try (Directory directory = places.open()) {
+        try (Directory directory = places.openShared()) {
             Contents contents = Contents.of(directory);
-            List<RestorePlan> plans = RestorePlan.all(contents, moment, line);
+            long nowMillis = clock.millis();
+            List<RestorePlan> plans = RestorePlan.all(directory, contents, moment, line, nowMillis);
             Passage passage = new Passage(listener, StoreRestore.bytes(plans.getFirst()));
             RestorePlan plan = new FileCheck(directory, passage).soundOf(plans);
-            UUID branch = new UUID(random.nextLong(), random.nextLong());
+            UUID branch = StoreIds.restoredBranch(nowMillis, random);
             LogEnd end =
-                    new StoreRestore(fileSystem, directory, plan, passage)
+                    new StoreRestore(
+                                    fileSystem,
+                                    directory,
+                                    plan,
+                                    contents.feedsFrom(plan.backup()),
+                                    nowMillis,
+                                    passage)
                             .run(target, branch, () -> holdAgain(target, plan));
             return new Backup.Restored(
                     target,

@@ -1,6 +1,7 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.entry.SegmentId;
@@ -16,6 +17,7 @@ import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,34 +28,83 @@ import java.util.List;
  */
 final class BackupWriter {
 
-    private final Directory repository;
     private final Contents contents;
     private final StoredState state;
     private final FileIntake files;
     private final LogIntake logs;
-    private final LogHold hold;
 
     /**
-     * @param hold has the store keep its log for the next backup
+     * A backup that was written.
+     *
+     * @param newBytes how many bytes were added to the repository, or rewritten
      */
-    BackupWriter(
-            Directory repository,
-            Contents contents,
-            StoredState state,
-            LogHold hold,
-            Passage passage)
-            throws IOException {
-        this.repository = repository;
+    record Written(StoredBackup backup, long newBytes) {}
+
+    private BackupWriter(
+            Directory repository, Contents contents, StoredState state, Passage passage) {
         this.contents = contents;
         this.state = state;
         this.files = new FileIntake(repository, state.storeId(), contents, passage);
-        this.hold = hold;
-        List<StoredBackup> known = hold.knownOf(contents.backupsOf(state.branch()));
-        this.logs = new LogIntake(repository, state.storeId(), known, contents, passage);
+        this.logs = new LogIntake(repository, state.storeId(), contents, passage);
+    }
+
+    /**
+     * Backs up the present state of a store. What a failed attempt has copied stays for the next,
+     * but not on a full disk: others need the space, perhaps the store itself.
+     *
+     * @param isExtra see {@link StoredBackup#isExtra}
+     * @throws IllegalArgumentException if the store is not {@linkplain Admission admitted}
+     */
+    static Written backUp(
+            Places places,
+            Path store,
+            Directory repository,
+            long nowMillis,
+            boolean isExtra,
+            ProgressListener listener)
+            throws IOException {
+        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
+            Contents contents = Sweep.unfinished(repository);
+            Admission.Admitted admitted = new Admission(places, store, state, contents).decide();
+            contents =
+                    BeforeLoad.add(
+                            places.fileSystem(),
+                            store,
+                            state,
+                            repository,
+                            contents,
+                            admitted,
+                            nowMillis);
+            BackupWriter writer =
+                    new BackupWriter(
+                            repository, contents, state, new Passage(listener, bytes(state)));
+            StoredBackup backup =
+                    new StoredBackup(
+                            contents.nextNumber(),
+                            state.storeId(),
+                            state.hashSeed(),
+                            nowMillis,
+                            places.hold(store).bytes(),
+                            state.version(),
+                            writer.takeFiles(),
+                            writer.takeLog(),
+                            admitted.lineage(),
+                            isExtra,
+                            places.feeds(store));
+            state.checkNotRecycled();
+            write(repository, backup);
+            return new Written(backup, writer.files.newBytes() + writer.logs.newBytes());
+        } catch (IOException e) {
+            if (FullDevice.isReasonOf(e)) {
+                Cleanup.after(e, () -> Sweep.unfinished(repository));
+                Cleanup.after(e, () -> Sweep.unneeded(repository));
+            }
+            throw e;
+        }
     }
 
     /** Returns about how many bytes of a store a backup looks at. */
-    static long bytes(StoredState state) {
+    private static long bytes(StoredState state) {
         long bytes = 0;
         for (Run run : state.version().runs()) {
             for (TableMeta table : run.tables()) {
@@ -69,23 +120,7 @@ final class BackupWriter {
         return bytes;
     }
 
-    /**
-     * Writes the backup. What a broken-off one has copied stays for the next, but not on a full
-     * device: others need the space, perhaps the store itself.
-     */
-    StoredBackup write(long madeMillis) throws IOException {
-        try {
-            return writeAll(madeMillis);
-        } catch (IOException e) {
-            if (FullDevice.isReasonOf(e)) {
-                Cleanup.after(e, () -> Sweep.unfinished(repository));
-                Cleanup.after(e, () -> Sweep.unneeded(repository));
-            }
-            throw e;
-        }
-    }
-
-    private StoredBackup writeAll(long madeMillis) throws IOException {
+    private List<StoredFile> takeFiles() throws IOException {
         List<StoredFile> taken = new ArrayList<>();
         for (Run run : state.version().runs()) {
             for (TableMeta table : run.tables()) {
@@ -96,25 +131,18 @@ final class BackupWriter {
         for (SegmentMeta segment : state.version().segments()) {
             taken.add(take(segment));
         }
+        return taken;
+    }
+
+    private List<StoredPart> takeLog() throws IOException {
         List<StoredPart> parts = new ArrayList<>();
         for (LogPart part : joining(state.kept())) {
             join(part, parts);
         }
         for (LogPart part : state.log()) {
-            parts.add(part(part, logs.take(part)));
+            parts.add(logs.take(part));
         }
-        StoredBackup backup =
-                new StoredBackup(
-                        contents.nextNumber(),
-                        state.storeId(),
-                        state.hashSeed(),
-                        madeMillis,
-                        hold.bytes(),
-                        state.version(),
-                        taken,
-                        parts);
-        write(repository, backup);
-        return backup;
+        return parts;
     }
 
     /**
@@ -123,44 +151,17 @@ final class BackupWriter {
      */
     private void join(LogPart part, List<StoredPart> parts) throws IOException {
         try {
-            parts.add(part(part, takeKept(part)));
+            parts.add(logs.takeUnread(part));
         } catch (LogKVException.Corruption damaged) {
             parts.clear();
         }
     }
 
     private StoredFile take(SegmentMeta segment) throws IOException {
-        for (LogPart part : state.kept()) {
-            if (part.header().number() == segment.id()) {
-                return takeKept(part);
-            }
-        }
         StoreFile file = state.file(SegmentFiles.name(segment.id()));
         return SegmentId.isOfLog(segment.id())
                 ? logs.takeSealed(file, segment.id())
                 : files.values(file, segment.id());
-    }
-
-    /**
-     * Takes a segment that is in tables. Those with values stay for as long as these, and can be
-     * most of the store, so they are not read again for each backup.
-     */
-    private StoredFile takeKept(LogPart part) throws IOException {
-        long number = part.header().number();
-        return state.version().segment(number) == null
-                ? logs.takeUnread(part)
-                : logs.takeSealed(part.file(), number);
-    }
-
-    /** Describes a part of the log. */
-    static StoredPart part(LogPart part, StoredFile taken) {
-        return new StoredPart(
-                taken,
-                LogAnchor.at(part.header()),
-                part.header().createdMillis(),
-                part.lastChecksum(),
-                part.nextSequence(),
-                part.lastMillis());
     }
 
     /**
@@ -177,6 +178,7 @@ final class BackupWriter {
 
     private boolean joins(LogAnchor begin) {
         return contents.backups().stream()
+                .filter(backup -> backup.storeId().equals(state.storeId()))
                 .anyMatch(
                         backup ->
                                 backup.version().log().equals(begin)
@@ -204,10 +206,5 @@ final class BackupWriter {
         }
         repository.rename(unfinished, backup.name());
         repository.sync();
-    }
-
-    /** Returns how many bytes the repository did not have before. */
-    long newBytes() {
-        return files.newBytes() + logs.newBytes();
     }
 }

@@ -32,20 +32,24 @@ final class BeforeLoad {
             StoredState state,
             Directory repository,
             Contents contents,
+            Admission.Admitted admitted,
             long nowMillis)
             throws IOException {
-        List<StoredBackup> own = contents.backupsOf(state.branch());
-        if (own.isEmpty() || !isLoadedAfter(own.getLast(), state)) {
+        StoredBackup previous = admitted.previous();
+        if (previous == null || !isLoadedAfter(previous, state)) {
             return contents;
         }
         try (LogTail tail =
                 LogTail.open(
-                        fileSystem, store, repository, own.getLast().as(contents.nextNumber()))) {
+                        fileSystem,
+                        store,
+                        repository,
+                        previous.asExtra(contents.nextNumber(), admitted.lineage()))) {
             if (tail != null) {
                 tail.copyToLoad(nowMillis);
             }
-        } catch (LogGap | LogKVException.Corruption missed) {
-            return contents; // what the store has now is whole without these moments
+        } catch (LogGap | LogTail.SegmentGone | LogKVException.Corruption missed) {
+            // what the store has now is whole without these moments
         }
         return Contents.of(repository);
     }

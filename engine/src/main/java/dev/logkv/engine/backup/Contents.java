@@ -9,18 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /**
  * What is in a repository.
  *
  * @param names of all files
  * @param backups that can be read, oldest first
+ * @param timelines of these backups
  * @param damaged by their numbers: the backups whose own file cannot be read, and why
  */
 record Contents(
         List<String> names,
         List<StoredBackup> backups,
+        List<Timeline> timelines,
         SortedMap<Long, LogKVException.Corruption> damaged) {
 
     /**
@@ -61,7 +62,7 @@ record Contents(
                 }
             }
         }
-        return new Contents(names, List.copyOf(backups), damaged);
+        return new Contents(names, List.copyOf(backups), Timeline.all(backups), damaged);
     }
 
     static byte[] content(StoreFile file) throws IOException {
@@ -77,9 +78,13 @@ record Contents(
         return backups.stream().anyMatch(backup -> backup.number() == number);
     }
 
-    /** Returns the backups of a branch, oldest first. */
-    List<StoredBackup> backupsOf(UUID branch) {
-        return backups.stream().filter(backup -> backup.version().branch().equals(branch)).toList();
+    /** Returns the names of the feeds that a backup or any later one records. */
+    List<String> feedsFrom(StoredBackup first) {
+        return backups.stream()
+                .filter(backup -> backup.number() >= first.number())
+                .flatMap(backup -> backup.feeds().stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the number of the next backup. */
@@ -90,10 +95,19 @@ record Contents(
                         damaged.isEmpty() ? 0 : damaged.lastKey());
     }
 
-    /** Returns the number of a backup's line of history, from 1: each restore begins another. */
-    int line(StoredBackup backup) {
-        List<UUID> branches =
-                backups.stream().map(other -> other.version().branch()).distinct().toList();
-        return 1 + branches.indexOf(backup.version().branch());
+    /** Returns the timeline of one of the backups. */
+    Timeline timeline(StoredBackup backup) {
+        return timelines.stream()
+                .filter(timeline -> timeline.has(backup))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns a timeline by its number in the public API. */
+    Timeline timeline(int line) {
+        if (line > timelines.size()) {
+            throw new IllegalArgumentException("there is no line %s of history".formatted(line));
+        }
+        return timelines.get(line - 1);
     }
 }

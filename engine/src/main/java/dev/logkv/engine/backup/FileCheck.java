@@ -38,9 +38,20 @@ final class FileCheck {
                 return plan;
             }
         }
-        LogKVException.Corruption problem =
-                checked.values().stream().flatMap(Optional::stream).findFirst().orElseThrow();
-        throw new LogKVException.Corruption(
+        throw refusal(
+                checked.values().stream().flatMap(Optional::stream).findFirst().orElseThrow());
+    }
+
+    /** Reads a file that a restore needs, and throws if it is corrupt or missing. */
+    void require(StoredFile file) throws IOException {
+        LogKVException.Corruption problem = problemOf(file.name(), Need.of(file));
+        if (problem != null) {
+            throw refusal(problem);
+        }
+    }
+
+    private static LogKVException.Corruption refusal(LogKVException.Corruption problem) {
+        return new LogKVException.Corruption(
                 problem.file(),
                 problem.offset(),
                 problem.problem()

@@ -19,7 +19,9 @@ import java.util.zip.CRC32C;
 
 /**
  * Takes files into a repository that never change: tables, and segments of values. Each is stored
- * once, and is checked to its last byte before it has its name. Engine threads only.
+ * once, and is checked to its last byte before it has its name. A stored file is shared only if it
+ * equals that of the store and has the checksum in its name; a corrupt one is replaced. Engine
+ * threads only.
  */
 final class FileIntake {
 
@@ -83,7 +85,6 @@ final class FileIntake {
         long bytes = file.size();
         for (String name : stored.getOrDefault(file.name(), List.of())) {
             if (isSame(file, name, bytes)) {
-                passage.skip(bytes);
                 return new StoredFile(name, bytes, RepositoryFiles.checksum(name));
             }
         }
@@ -92,7 +93,10 @@ final class FileIntake {
 
     private boolean isSame(StoreFile file, String name, long bytes) throws IOException {
         try (StoreFile other = repository.open(name)) {
-            return other.size() == bytes && Passage.isSame(file, other, bytes);
+            CRC32C checksum = new CRC32C();
+            return other.size() == bytes
+                    && passage.compare(file, bytes, other, checksum)
+                    && (int) checksum.getValue() == RepositoryFiles.checksum(name);
         }
     }
 
@@ -112,10 +116,24 @@ final class FileIntake {
             throw failure;
         }
         int sum = (int) checksum.getValue();
-        String name = RepositoryFiles.wholeName(file.name(), bytes, sum);
+        String name = freeName(file, bytes, sum);
         repository.rename(unfinished, name);
         newBytes += bytes;
         return new StoredFile(name, bytes, sum);
+    }
+
+    /** Returns the first name that is unused or has a corrupt file; checksums can collide. */
+    private String freeName(StoreFile file, long bytes, int checksum) throws IOException {
+        for (int variant = 1; ; variant++) {
+            String name = RepositoryFiles.wholeName(file.name(), bytes, checksum, variant);
+            try (StoreFile other = repository.openIfPresent(name)) {
+                if (other == null
+                        || other.size() != bytes
+                        || !passage.matches(other, new StoredFile(name, bytes, checksum))) {
+                    return name;
+                }
+            }
+        }
     }
 
     /** Returns how many bytes were not there before. */

@@ -29,7 +29,7 @@ final class Following implements AutoCloseable {
     private final int keep;
     private @Nullable LogTail tail;
     private @Nullable StoredBackup backup;
-    private long dueMillis;
+    private long dueMillis = Long.MIN_VALUE;
     private long newBytes;
     private long sharedBytes;
     private Duration duration = Duration.ZERO;
@@ -59,9 +59,9 @@ final class Following implements AutoCloseable {
             throws IOException {
         places.checkSource(store);
         Directory repository = places.openLocked();
-        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
-            places.checkStore(store, state, Contents.of(repository));
+        try {
             Following following = new Following(places, clock, store, repository, every, keep);
+            following.checkStore(clock.millis());
             following.hold.begin(Math.max(following.hold.bytes(), Hold.BYTES_MAX), clock.millis());
             return following;
         } catch (Throwable failure) {
@@ -77,6 +77,7 @@ final class Following implements AutoCloseable {
      */
     Backup.Created round(ProgressListener listener) throws IOException {
         long now = clock.millis();
+        dueMillis = Math.min(dueMillis, now + every.toMillis()); // the clock may have been set back
         StoredBackup made = now >= dueMillis ? null : grown(now);
         if (made == null) {
             made = next(now, listener);
@@ -100,7 +101,7 @@ final class Following implements AutoCloseable {
             StoredBackup longer = present.copy(now);
             newBytes += present.newBytes() - before;
             return longer;
-        } catch (IOException | LogKVException.Corruption missed) {
+        } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
             return null; // another backup finds out whether there is more to it than a gap
         }
     }
@@ -112,30 +113,25 @@ final class Following implements AutoCloseable {
             checkStore(now); // or by another one, which is to stay as it is
             hold.begin(Hold.BYTES_MAX, now);
         }
-        StoredBackup made;
-        try (StoredState state = StoredState.open(places.fileSystem(), store, now)) {
-            Contents contents = Sweep.unfinished(repository);
-            places.checkStore(store, state, contents); // it may have been replaced meanwhile
-            contents = BeforeLoad.add(places.fileSystem(), store, state, repository, contents, now);
-            long bytes = BackupWriter.bytes(state);
-            BackupWriter writer =
-                    new BackupWriter(
-                            repository, contents, state, hold, new Passage(listener, bytes));
-            made = writer.write(now);
-            newBytes = writer.newBytes();
-            sharedBytes = made.namedBytes() - newBytes;
-            duration = Duration.ofNanos(System.nanoTime() - began);
-        }
+        boolean isExtra = now < dueMillis;
+        BackupWriter.Written written =
+                BackupWriter.backUp(places, store, repository, now, isExtra, listener);
+        newBytes = written.newBytes();
+        sharedBytes = written.backup().namedBytes() - newBytes;
+        duration = Duration.ofNanos(System.nanoTime() - began);
         Sweep.prune(repository, keep);
-        made = Contents.of(repository).backups().getLast(); // without what joined it to others
-        dueMillis = now + every.toMillis();
+        // Read again: it may have lost the parts that joined it to deleted backups.
+        StoredBackup made = Contents.of(repository).backups().getLast();
+        if (!isExtra) {
+            dueMillis = now + every.toMillis();
+        }
         tail = LogTail.open(places.fileSystem(), store, repository, made);
         return made;
     }
 
     private void checkStore(long now) throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, now)) {
-            places.checkStore(store, state, Contents.of(repository));
+            new Admission(places, store, state, Contents.of(repository)).decide();
         }
     }
 

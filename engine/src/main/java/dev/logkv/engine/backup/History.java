@@ -50,7 +50,10 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
         return histories;
     }
 
-    static History endingWith(StoredBackup head, List<StoredBackup> backups) {
+    static History endingWith(StoredBackup head, List<StoredBackup> all) {
+        // The log of a repaired store begins like that of its original, after other tables.
+        List<StoredBackup> backups =
+                all.stream().filter(backup -> backup.storeId().equals(head.storeId())).toList();
         Map<Long, List<StoredPart>> known = new HashMap<>();
         for (StoredBackup backup : backups.reversed()) {
             backup.parts().forEach(part -> add(part, known));
@@ -104,7 +107,7 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
      */
     private static boolean hasSameLoad(StoredBackup backup, StoredPart part, StoredBackup head) {
         return !part.begin().isAfterLoad()
-                || backup.version().branch().equals(head.version().branch())
+                || backup.timeline().equals(head.timeline())
                 || backup.parts().stream()
                         .anyMatch(
                                 other ->

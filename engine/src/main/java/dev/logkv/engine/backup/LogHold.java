@@ -11,7 +11,6 @@ import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -55,20 +54,6 @@ final class LogHold {
     long bytes() throws IOException {
         Hold present = present();
         return present == null ? 0 : present.bytesMax();
-    }
-
-    /**
-     * Returns which of the backups of a store this store has seen made: its hold was moved after
-     * each. A store that was put back from a copy of its files has not seen the last ones, and
-     * gives the same numbers to other segments. Without a hold nobody can tell.
-     */
-    List<StoredBackup> knownOf(List<StoredBackup> backups) throws IOException {
-        Hold present = present();
-        return present == null
-                ? backups
-                : backups.stream()
-                        .filter(backup -> backup.end().segment() <= present.from().segment())
-                        .toList();
     }
 
     private @Nullable Hold present() throws IOException {

@@ -5,6 +5,7 @@ import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
@@ -13,9 +14,8 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Takes segments of the log into a repository. Each is one file there, which grows with the
  * segment. What is in it after the last byte that a backup has counts for nothing. A segment whose
  * beginning is not what the repository has, because the store went another way after a restore,
- * gets a file of its own. Engine threads only.
+ * gets a file of its own. Shared bytes are compared in full, and corrupt ones are rewritten. Engine
+ * threads only.
  */
 final class LogIntake {
 
@@ -33,11 +34,8 @@ final class LogIntake {
     private final LogVariants variants;
     private final Passage passage;
 
-    /**
-     * What is known to have segments of this line of history. Each number is given once in it, so
-     * for a sealed one some places are enough to see that the file is whole.
-     */
-    private final Set<StoredFile> own = new HashSet<>();
+    /** Segments with values that were taken, by number; they may be parts of the log too. */
+    private final Map<Long, Sealed> sealed = new HashMap<>();
 
     /** The last segment that was taken, with the checksum of what was, to go on from there. */
     private @Nullable Taken last;
@@ -46,54 +44,57 @@ final class LogIntake {
 
     private record Taken(SegmentHeader header, StoredFile file, CRC32C checksum) {}
 
-    /**
-     * @param known backups of this line of history
-     */
-    LogIntake(
-            Directory repository,
-            UUID storeId,
-            List<StoredBackup> known,
-            Contents contents,
-            Passage passage) {
+    private record Sealed(StoredFile file, long lastMillis) {}
+
+    LogIntake(Directory repository, UUID storeId, Contents contents, Passage passage) {
         this.repository = repository;
         this.storeId = storeId;
         this.passage = passage;
         this.variants = new LogVariants(repository, contents);
-        for (StoredBackup backup : known) {
-            own.addAll(backup.files());
-            backup.parts().forEach(part -> own.add(part.file()));
-        }
     }
 
     /**
      * Takes a segment whose records were read, up to where it counts. This is durable when the
      * method returns, but for the name of the file.
      */
-    StoredFile take(LogPart part) throws IOException {
-        return part.usedBytes() == SegmentHeader.BYTES
-                ? takeHeader(part.header())
-                : take(part.file(), part.header(), part.usedBytes());
+    StoredPart take(LogPart part) throws IOException {
+        StoredFile taken =
+                part.usedBytes() == SegmentHeader.BYTES
+                        ? takeHeader(part.header())
+                        : take(part.file(), part.header(), part.usedBytes());
+        return describe(part, taken, part.lastMillis());
     }
 
     /**
-     * Takes a segment as above, of which nobody has read the records yet.
+     * Takes a sealed segment that is known from the header of its successor only. Its records are
+     * read first, which also gives the time of the last one.
      *
-     * @throws LogKVException.Corruption if it is damaged; no backup has it then
+     * @throws LogKVException.Corruption if it is corrupt; nothing is written then
      */
-    StoredFile takeUnread(LogPart part) throws IOException {
-        long before = newBytes;
-        StoredFile taken = take(part);
-        if (newBytes > before) {
-            try (StoreFile file = repository.open(taken.name());
-                    Arena arena = repository.newArena()) {
-                RecordScanner records = end(file.map(taken.bytes(), false, arena), part.header());
-                if (records.end() < taken.bytes()) {
-                    throw new LogKVException.Corruption(
-                            part.file().name(), records.end(), records.stop());
-                }
-            }
+    StoredPart takeUnread(LogPart part) throws IOException {
+        Sealed taken = sealed.get(part.header().number());
+        if (taken != null && taken.file().bytes() == part.usedBytes()) {
+            return describe(part, taken.file(), taken.lastMillis());
         }
-        return taken;
+        try (Arena arena = repository.newArena()) {
+            long bytes = Math.min(part.usedBytes(), part.file().size());
+            RecordScanner records = end(part.file().map(bytes, false, arena), part.header());
+            if (records.end() < part.usedBytes()) {
+                throw new LogKVException.Corruption(
+                        part.file().name(), records.end(), records.stop());
+            }
+            return describe(part, take(part).file(), records.timeMillis());
+        }
+    }
+
+    private static StoredPart describe(LogPart part, StoredFile taken, long lastMillis) {
+        return new StoredPart(
+                taken,
+                LogAnchor.at(part.header()),
+                part.header().createdMillis(),
+                part.lastChecksum(),
+                part.nextSequence(),
+                lastMillis);
     }
 
     private StoredFile take(StoreFile segment, SegmentHeader header, long bytes)
@@ -105,7 +106,15 @@ final class LogIntake {
             return grow(segment, header, present.file(), from, bytes, present.checksum());
         }
         for (StoredFile candidate : variants.of(header.number())) {
-            if (candidate.bytes() == 0 || begins(segment, candidate, bytes)) {
+            long common = Math.min(candidate.bytes(), bytes);
+            CRC32C checksum = new CRC32C();
+            if (isShared(segment, candidate, common, checksum)) {
+                return grow(segment, header, candidate, common, bytes, checksum);
+            }
+            if (common == candidate.bytes()
+                    && passage.matches(segment, candidate)
+                    && isCorruptCopy(candidate, header)) {
+                newBytes += common;
                 return grow(segment, header, candidate, 0, bytes, new CRC32C());
             }
         }
@@ -118,23 +127,27 @@ final class LogIntake {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes, 0, bytes.length);
         passage.skip(bytes.length);
+        String name = null;
         for (StoredFile candidate : variants.of(header.number())) {
-            byte[] stored = new byte[bytes.length];
-            try (StoreFile file = repository.open(candidate.name())) {
-                file.read(0, MemorySegment.ofArray(stored));
-                if (Arrays.equals(bytes, stored)) {
-                    file.force(); // it may come from an interrupted backup
-                    return learned(candidate.name(), bytes.length, checksum);
-                }
+            if (Arrays.equals(bytes, headerOf(candidate))
+                    || (candidate.bytes() == bytes.length && isCorruptCopy(candidate, header))) {
+                name = candidate.name();
+                break;
             }
         }
-        StoredFile created = variants.add(header.number());
-        try (StoreFile file = repository.open(created.name())) {
-            file.write(0, MemorySegment.ofArray(bytes));
-            file.force();
+        StoredFile taken =
+                learned(
+                        name == null ? variants.add(header.number()).name() : name,
+                        bytes.length,
+                        checksum);
+        try (StoreFile file = openOrCreate(taken.name())) {
+            if (!Arrays.equals(bytes, headerOf(taken))) {
+                file.write(0, MemorySegment.ofArray(bytes));
+                newBytes += bytes.length;
+            }
+            file.force(); // also if it comes from an interrupted backup
         }
-        newBytes += bytes.length;
-        return learned(created.name(), bytes.length, checksum);
+        return taken;
     }
 
     /**
@@ -143,16 +156,6 @@ final class LogIntake {
      * @throws LogKVException.Corruption if it is damaged; it is not in the repository then
      */
     StoredFile takeSealed(StoreFile segment, long number) throws IOException {
-        for (StoredFile candidate : variants.of(number)) {
-            if (candidate.bytes() > 0
-                    && SegmentFiles.endsAt(segment, candidate.bytes())
-                    && isSame(segment, candidate)
-                    && (own.contains(candidate) || begins(segment, candidate, candidate.bytes()))) {
-                passage.skip(candidate.bytes());
-                own.add(candidate);
-                return candidate;
-            }
-        }
         try (Arena arena = repository.newArena()) {
             MemorySegment bytes = segment.map(segment.size(), false, arena);
             ValueSegment values = ValueSegment.of(number, bytes, arena, null);
@@ -162,8 +165,12 @@ final class LogIntake {
                 throw problem;
             }
             SegmentHeader header = SegmentHeader.read(bytes, segment.name(), number);
-            StoredFile taken = take(segment, header, end(bytes, header).end());
-            own.add(taken);
+            RecordScanner records = end(bytes, header);
+            if (!SegmentFiles.endsAt(segment, records.end())) { // the last record is corrupt
+                throw new LogKVException.Corruption(segment.name(), records.end(), records.stop());
+            }
+            StoredFile taken = take(segment, header, records.end());
+            sealed.put(number, new Sealed(taken, records.timeMillis()));
             return taken;
         }
     }
@@ -176,44 +183,49 @@ final class LogIntake {
         return records;
     }
 
-    private boolean isSame(StoreFile segment, StoredFile stored) throws IOException {
-        try (StoreFile file = repository.open(stored.name())) {
-            return Passage.isSame(segment, file, stored.bytes());
+    /** Returns whether a stored file is intact, and begins with the first bytes of a segment. */
+    private boolean isShared(StoreFile segment, StoredFile stored, long bytes, CRC32C checksum)
+            throws IOException {
+        try (StoreFile file = repository.openIfPresent(stored.name())) {
+            return file != null
+                    && passage.compare(segment, bytes, file, checksum)
+                    && (bytes == stored.bytes() || passage.matches(file, stored));
         }
     }
 
     /**
-     * The checksum of a file does not tell: a header ends with its own, and all such bytes have the
-     * same one. A damaged header is none, and is to be mended.
+     * Returns whether a file is corrupt or missing, and had a given header. Its checksum does not
+     * tell that: a header ends with its own, and all such bytes have the same one.
      */
-    private boolean hasOtherHeader(StoreFile segment, StoredFile stored) throws IOException {
-        byte[] own = new byte[SegmentHeader.BYTES];
-        byte[] other = new byte[SegmentHeader.BYTES];
-        segment.read(0, MemorySegment.ofArray(own));
-        try (StoreFile file = repository.open(stored.name())) {
-            file.read(0, MemorySegment.ofArray(other));
-        }
-        return Envelope.isIntact(MemorySegment.ofArray(other)) && !Arrays.equals(own, other);
+    private boolean isCorruptCopy(StoredFile stored, SegmentHeader header) throws IOException {
+        byte[] found = headerOf(stored);
+        boolean hadHeader =
+                Envelope.isIntact(MemorySegment.ofArray(found))
+                        ? Arrays.equals(found, header.toBytes())
+                        : variants.mayBeginWith(stored.name(), header);
+        return hadHeader && !isIntact(stored);
     }
 
-    /** Compares as much as both have. */
-    private boolean begins(StoreFile segment, StoredFile stored, long bytes) throws IOException {
-        if (hasOtherHeader(segment, stored)) {
-            return false;
+    private boolean isIntact(StoredFile stored) throws IOException {
+        try (StoreFile file = repository.openIfPresent(stored.name())) {
+            return file != null && passage.matches(file, stored);
         }
-        long common = Math.min(stored.bytes(), bytes);
-        passage.expect(common);
-        CRC32C checksum = new CRC32C();
-        passage.read(segment, 0, common, checksum);
-        if (common == stored.bytes()) {
-            return (int) checksum.getValue() == stored.checksum();
+    }
+
+    /** Returns the first bytes of a file, with zeros for what is missing. */
+    private byte[] headerOf(StoredFile stored) throws IOException {
+        byte[] bytes = new byte[SegmentHeader.BYTES];
+        try (StoreFile file = repository.openIfPresent(stored.name())) {
+            if (file != null) {
+                file.read(0, MemorySegment.ofArray(bytes));
+            }
         }
-        CRC32C shorter = new CRC32C();
-        try (StoreFile file = repository.open(stored.name())) {
-            passage.expect(common);
-            passage.read(file, 0, common, shorter);
-        }
-        return shorter.getValue() == checksum.getValue();
+        return bytes;
+    }
+
+    private StoreFile openOrCreate(String name) throws IOException {
+        StoreFile file = repository.openIfPresent(name);
+        return file != null ? file : repository.create(name);
     }
 
     /**
@@ -230,13 +242,11 @@ final class LogIntake {
             long bytes,
             CRC32C checksum)
             throws IOException {
-        if (bytes > from) {
-            try (StoreFile file = repository.open(stored.name())) {
-                passage.copy(segment, from, bytes, file, checksum);
-                file.force();
-            }
-            newBytes += Math.max(0, bytes - stored.bytes());
+        try (StoreFile file = openOrCreate(stored.name())) {
+            passage.copy(segment, from, bytes, file, checksum);
+            file.force();
         }
+        newBytes += Math.max(0, bytes - stored.bytes());
         StoredFile taken = learned(stored.name(), bytes, checksum);
         last = new Taken(header, taken, checksum);
         return taken;

@@ -9,6 +9,8 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.BatchReader;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogGap;
+import dev.logkv.engine.log.LostFeeds;
+import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.version.LiveManifest;
 import dev.logkv.engine.version.StoredManifest;
@@ -27,8 +29,18 @@ final class LogTail implements AutoCloseable {
     /** From the operations of a record back to its checksum. */
     private static final int CHECKSUM_BEFORE = 20;
 
-    /** How long a backup is not written again if nothing is new but the time, in milliseconds. */
-    private static final long REST_MILLIS = 60_000;
+    /** The least idle time before a bulk load that is worth a backup, in milliseconds. */
+    private static final long IDLE_MILLIS = 60_000;
+
+    /** The store has deleted a segment before it was copied. */
+    static final class SegmentGone extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        SegmentGone(long number) {
+            super("a segment of the log is gone that was just read: " + number);
+        }
+    }
 
     private final Directory repository;
     private final Directory store;
@@ -54,7 +66,6 @@ final class LogTail implements AutoCloseable {
                 new LogIntake(
                         repository,
                         backup.storeId(),
-                        List.of(backup),
                         Contents.of(repository),
                         new Passage((_, _) -> {}, 0));
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
@@ -89,7 +100,7 @@ final class LogTail implements AutoCloseable {
      * @throws LogGap if the store has not kept all of it
      */
     StoredBackup copy(long nowMillis) throws IOException {
-        boolean isLonger = readOn();
+        boolean isLonger = readOn(nowMillis);
         if (!isLonger && batches.isBeforeLoad()) {
             throw new IOException("a bulk load follows, which only the next backup has");
         }
@@ -102,14 +113,19 @@ final class LogTail implements AutoCloseable {
      * @throws LogGap if the store has not kept all of it
      */
     void copyToLoad(long nowMillis) throws IOException {
-        boolean isLonger = readOn();
-        if (batches.isBeforeLoad()) {
+        boolean isLonger = readOn(nowMillis);
+        if (batches.isBeforeLoad()
+                && (isLonger || batches.loadedMillis() - backup.madeMillis() > IDLE_MILLIS)) {
             write(isLonger, nowMillis);
         }
     }
 
     /** Reads what is durable by now; returns whether there was anything. */
-    private boolean readOn() throws IOException {
+    private boolean readOn(long nowMillis) throws IOException {
+        if (batches.refresh()) {
+            checkNotReplaced();
+        }
+        batches.syncAbandonedTail(store, nowMillis);
         long before = batches.position().nextSequence();
         while (batches.next()) {
             lastChecksum =
@@ -119,12 +135,14 @@ final class LogTail implements AutoCloseable {
         return batches.position().nextSequence() > before;
     }
 
+    /** Records the time even if nothing was written: a restore to that time has to know it. */
     private StoredBackup write(boolean isLonger, long nowMillis) throws IOException {
         // What was written by now may not be durable yet, and then it is not in the backup.
-        long knownMillis =
-                Math.max(backup.madeMillis(), Math.min(nowMillis, batches.nextMillis() - 1));
-        if (isLonger || knownMillis - backup.madeMillis() >= REST_MILLIS) {
-            StoredBackup longer = backup.with(isLonger ? parts() : backup.parts(), knownMillis);
+        long knownMillis = Math.min(nowMillis, batches.nextMillis() - 1);
+        List<String> feeds = LostFeeds.namesIn(store);
+        if (isLonger || knownMillis != backup.madeMillis() || !feeds.equals(backup.feeds())) {
+            StoredBackup longer =
+                    backup.with(isLonger ? parts() : backup.parts(), knownMillis, feeds);
             checkNotReplaced();
             BackupWriter.write(repository, longer);
             backup = longer;
@@ -153,8 +171,7 @@ final class LogTail implements AutoCloseable {
             SegmentHeader next = number < end ? log.header(number + 1) : null;
             try (StoreFile file = log.open(number)) {
                 if (file == null || header == null || (number < end && next == null)) {
-                    throw new IOException(
-                            "a segment of the log is gone that was just read: " + number);
+                    throw new SegmentGone(number);
                 }
                 LogPart part =
                         next == null
@@ -172,7 +189,8 @@ final class LogTail implements AutoCloseable {
                                         next.firstSequence(),
                                         next.createdMillis(),
                                         file);
-                parts.add(BackupWriter.part(part, intake.take(part)));
+                parts.add(next == null ? intake.take(part) : intake.takeUnread(part));
+                RecycleGuard.check(file, number);
             }
         }
         return parts;

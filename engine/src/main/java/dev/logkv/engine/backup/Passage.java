@@ -15,11 +15,6 @@ import java.util.zip.CRC32C;
  */
 final class Passage {
 
-    private static final int SAMPLE_BYTES = 4 << 10;
-
-    /** How many places of a long file are compared to tell it from another one. */
-    private static final int SAMPLES = 16;
-
     private final ProgressListener listener;
     private final byte[] buffer = new byte[StoreFile.CALL_BYTES];
 
@@ -76,10 +71,46 @@ final class Passage {
         }
     }
 
-    /** Returns whether a file has the bytes in the buffer at an offset. */
-    private boolean isThere(StoreFile target, long at, int count) throws IOException {
+    /**
+     * Returns whether a copy begins with the first bytes of its source. All of these are added to a
+     * checksum, whatever the result.
+     */
+    boolean compare(StoreFile source, long bytes, StoreFile copy, CRC32C checksum)
+            throws IOException {
+        boolean isSame = copy.size() >= bytes;
+        for (long at = 0; at < bytes; ) {
+            int count = load(source, at, bytes, buffer);
+            checksum.update(buffer, 0, count);
+            isSame = isSame && isThere(copy, at, count);
+            at += count;
+            skip(count);
+        }
+        if (!isSame) {
+            expect(bytes); // the source passes again
+        }
+        return isSame;
+    }
+
+    /** Returns whether a file is readable and begins with bytes that have a recorded checksum. */
+    boolean matches(StoreFile file, StoredFile recorded) {
+        CRC32C checksum = new CRC32C();
+        expect(recorded.bytes());
+        try {
+            read(file, 0, recorded.bytes(), checksum);
+        } catch (IOException | LogKVException.Corruption unreadable) {
+            return false;
+        }
+        return (int) checksum.getValue() == recorded.checksum();
+    }
+
+    /** Returns whether a file has the bytes in the buffer at an offset, and can be read there. */
+    private boolean isThere(StoreFile target, long at, int count) {
         other = other.length == 0 ? new byte[buffer.length] : other;
-        load(target, at, at + count, other);
+        try {
+            load(target, at, at + count, other);
+        } catch (IOException unreadable) {
+            return false; // so it is written again
+        }
         return Arrays.equals(buffer, 0, count, other, 0, count);
     }
 
@@ -94,29 +125,5 @@ final class Passage {
                     String.format(Locale.ROOT, "the file ends, and %,d bytes are expected", to));
         }
         return wanted;
-    }
-
-    /**
-     * Returns whether two files begin with the same bytes, as far as some places tell, the first
-     * and the last among them. The last bytes of a table have checksums of all of it.
-     */
-    static boolean isSame(StoreFile one, StoreFile two, long bytes) throws IOException {
-        if (one.size() < bytes || two.size() < bytes) {
-            return false;
-        }
-        byte[] first = new byte[(int) Math.min(SAMPLE_BYTES, bytes)];
-        byte[] second = new byte[first.length];
-        for (int i = 0; i < SAMPLES; i++) {
-            long at = (bytes - first.length) / (SAMPLES - 1) * i;
-            if (i == SAMPLES - 1) {
-                at = bytes - first.length;
-            }
-            one.read(at, MemorySegment.ofArray(first));
-            two.read(at, MemorySegment.ofArray(second));
-            if (!Arrays.equals(first, second)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

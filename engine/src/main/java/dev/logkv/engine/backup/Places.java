@@ -2,21 +2,23 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.admin.StoreAdmin;
-import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Where the backups are, and what may be beside them. Bad arguments are found here, before anything
  * is written. Engine threads only.
  *
  * @param path of the directory with the backups
+ * @param isAdopting whether a store that is backed up replaces all that were backed up there
  */
-record Places(FileSystem fileSystem, Path path) {
+record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
 
     /** Checks that there is a store, outside of the directory with the backups. */
     void checkSource(Path store) throws IOException {
@@ -39,16 +41,10 @@ record Places(FileSystem fileSystem, Path path) {
         }
     }
 
-    /** Checks that a store is the one that the backups are of. */
-    void checkStore(Path store, StoredState state, Contents contents) {
-        if (contents.backups().isEmpty()) {
-            return;
-        }
-        var known = contents.backups().getLast().storeId();
-        if (!known.equals(state.storeId())) {
-            throw new IllegalArgumentException(
-                    "%s has backups of another store, %s, and %s is %s: use another directory"
-                            .formatted(path, known, store, state.storeId()));
+    /** Returns the names of a store's feeds. */
+    List<String> feeds(Path store) throws IOException {
+        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
+            return LostFeeds.namesIn(directory);
         }
     }
 
@@ -75,6 +71,20 @@ record Places(FileSystem fileSystem, Path path) {
         if (directory.list().stream().noneMatch(RepositoryFiles::isOwn)) {
             directory.close();
             throw nothing();
+        }
+        return directory;
+    }
+
+    /** Opens the directory as above, and keeps backups from being deleted until it is closed. */
+    Directory openShared() throws IOException {
+        Directory directory = open();
+        try {
+            directory.share();
+        } catch (IOException noLocks) {
+            // A medium without locks must stay restorable; checksums detect a file that changes.
+        } catch (Throwable failure) {
+            Cleanup.after(failure, directory::close);
+            throw failure;
         }
         return directory;
     }

@@ -1,11 +1,15 @@
 package dev.logkv.engine.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Puts what a repository has into the words of the public interface. */
 final class Reports {
@@ -13,27 +17,37 @@ final class Reports {
     private Reports() {}
 
     static Backup.Listing listing(Contents contents) {
+        Map<Long, Integer> stores = new HashMap<>();
+        List<Series> series = Series.all(contents.backups());
+        for (int i = 0; i < series.size(); i++) {
+            for (StoredBackup backup : series.get(i).backups()) {
+                stores.put(backup.number(), i + 1);
+            }
+        }
         List<Backup.Entry> backups = new ArrayList<>();
         for (StoredBackup backup : contents.backups()) {
             backups.add(
                     new Backup.Entry(
                             backup.number(),
-                            contents.line(backup),
+                            contents.timeline(backup).line(),
                             Instant.ofEpochMilli(backup.madeMillis()),
                             backup.sequence(),
                             Instant.ofEpochMilli(backup.lastMillis()),
-                            backup.bytes()));
+                            backup.bytes(),
+                            requireNonNull(stores.get(backup.number())),
+                            backup.lineage().location().text(),
+                            backup.isExtra()));
         }
         List<Backup.Span> spans = new ArrayList<>();
         for (History history : History.all(contents.backups())) {
             StoredBackup head = history.head();
             spans.add(
                     new Backup.Span(
-                            contents.line(head),
+                            contents.timeline(head).line(),
                             history.firstSequence(),
                             Instant.ofEpochMilli(history.firstMillis()),
                             head.sequence(),
-                            Instant.ofEpochMilli(head.lastMillis())));
+                            Instant.ofEpochMilli(head.knownMillis())));
         }
         return new Backup.Listing(backups, spans, damaged(contents));
     }

@@ -21,6 +21,10 @@ final class RepositoryCheck {
 
     static Backup.Verified run(Directory directory, ProgressListener listener) throws IOException {
         Contents contents = Contents.of(directory);
+        if (contents.backups().isEmpty() && contents.damaged().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "there are no backups in %s: none was completed".formatted(directory.path()));
+        }
         SortedMap<String, Need> needs = Need.ofAll(contents.backups());
         long bytes = needs.values().stream().mapToLong(Need::bytes).sum();
         FileCheck check = new FileCheck(directory, new Passage(listener, bytes));
@@ -42,9 +46,12 @@ final class RepositoryCheck {
                 needs.size() + contents.backups().size(),
                 bytes,
                 problems,
-                contents.backups().stream()
+                present.backups().stream()
+                        .filter(
+                                backup ->
+                                        contents.has(backup.number())
+                                                && isSound(present, backup, lost))
                         .map(StoredBackup::number)
-                        .filter(number -> present.has(number) && isSound(present, number, lost))
                         .toList());
     }
 
@@ -63,9 +70,8 @@ final class RepositoryCheck {
     }
 
     /** Returns whether there is a way to restore a backup without some files. */
-    private static boolean isSound(Contents contents, long number, Set<String> lost) {
-        return RestorePlan.all(contents, new Moment.OfBackup(number), BackupRepository.ANY_LINE)
-                .stream()
+    private static boolean isSound(Contents contents, StoredBackup backup, Set<String> lost) {
+        return RestorePlan.toEndOf(backup, contents).stream()
                 .anyMatch(
                         plan ->
                                 plan.allFiles().stream()

@@ -24,7 +24,7 @@ final class RepositoryFiles {
     private static final String BACKUP = ".backup";
     private static final Pattern STORED =
             Pattern.compile(
-                    "([0-9]{12})(?:-[0-9]+-[0-9a-f]{8}(\\.table|\\.values)|-[0-9]+(\\.log))");
+                    "([0-9]{12})(?:-[0-9]+-[0-9a-f]{8}(?:-[0-9]+)?(\\.table|\\.values)|-[0-9]+(\\.log))");
 
     private RepositoryFiles() {}
 
@@ -41,22 +41,23 @@ final class RepositoryFiles {
      * Returns the name of a file that never changes.
      *
      * @param name in the store
+     * @param variant 1, unless another content has the same length and checksum
      */
-    static String wholeName(String name, long bytes, int checksum) {
+    static String wholeName(String name, long bytes, int checksum, int variant) {
         int dot = name.indexOf('.');
         return String.format(
                 Locale.ROOT,
-                "%s-%d-%08x%s",
+                "%s-%d-%08x%s%s",
                 name.substring(0, dot),
                 bytes,
                 checksum,
+                variant == 1 ? "" : "-" + variant,
                 name.substring(dot));
     }
 
     /** Returns the checksum in the name of a file that never changes. */
     static int checksum(String name) {
-        int end = name.indexOf('.');
-        return Integer.parseUnsignedInt(name, end - 2 * Integer.BYTES, end, 16);
+        return Integer.parseUnsignedInt(name.split("[-.]", -1)[2], 16);
     }
 
     /**

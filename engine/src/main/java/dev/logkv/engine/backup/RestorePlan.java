@@ -1,11 +1,12 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.version.Version;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param version the tables
  * @param files what these need
  * @param log oldest first; the wanted moment is in the last part
- * @param moment the wanted one
+ * @param sequence the greatest sequence number that is restored
  */
 record RestorePlan(
         StoredBackup backup,
         Version version,
         List<StoredFile> files,
         List<StoredPart> log,
-        Moment moment) {
+        long sequence) {
 
     /**
      * Returns all ways to restore a moment, at least one. They lead to the same; the first needs
@@ -35,33 +36,37 @@ record RestorePlan(
      *     ones that it has
      * @throws LogKVException.Corruption if the backup that leads to the moment cannot be read
      */
-    static List<RestorePlan> all(Contents contents, Moment moment, int line) {
+    static List<RestorePlan> all(
+            Directory repository, Contents contents, Moment moment, int line, long nowMillis)
+            throws IOException {
         return switch (moment) {
-            case Moment.Newest() -> toEndOf(newest(contents), contents, moment);
-            case Moment.OfBackup(long number) ->
-                    toEndOf(numbered(contents, number), contents, moment);
+            case Moment.Newest() -> toEndOf(newestOfOneStore(contents), contents);
+            case Moment.OfBackup(long number) -> toEndOf(numbered(contents, number), contents);
             case Moment.AtTime(long millis) ->
-                    within(
-                            contents,
-                            moment,
-                            line,
-                            Instant.ofEpochMilli(millis).toString(),
-                            history -> history.firstMillis() <= millis,
-                            history -> history.head().knownMillis() >= millis,
-                            part -> part.lastMillis() > millis);
-            case Moment.AtSequence(long sequence) ->
-                    within(
-                            contents,
-                            moment,
-                            line,
-                            "sequence number " + sequence,
-                            history -> history.firstSequence() <= sequence,
-                            history -> history.head().sequence() >= sequence,
-                            part -> part.nextSequence() > sequence);
+                    new TimeSearch(repository, contents, millis, nowMillis).plans(line);
+            case Moment.AtSequence(long sequence) -> upTo(sequence, contents, line);
         };
     }
 
-    private static StoredBackup newest(Contents contents) {
+    /** Refuses the backup of a copy whose original is still being backed up. */
+    private static StoredBackup newestOfOneStore(Contents contents) {
+        StoredBackup newest = newest(contents);
+        long ofOlderStore = 0;
+        for (Series series : Series.all(contents.backups())) {
+            if (series.newest().number() == newest.number() && ofOlderStore > series.first()) {
+                throw new IllegalArgumentException(
+                        ("the newest backup is ambiguous: two copies of the store are backed up here,"
+                                        + " the first up to backup %s and the second up to backup %s;"
+                                        + " restore a backup by its number, or a moment in a given line")
+                                .formatted(ofOlderStore, newest.number()));
+            }
+            ofOlderStore = Math.max(ofOlderStore, series.newest().number());
+        }
+        return newest;
+    }
+
+    /** Returns the newest backup, or throws if there is none or its file is corrupt. */
+    static StoredBackup newest(Contents contents) {
         if (contents.backups().isEmpty() && contents.damaged().isEmpty()) {
             throw new IllegalArgumentException("there is no backup yet");
         }
@@ -90,64 +95,50 @@ record RestorePlan(
                 .orElseThrow(() -> new IllegalArgumentException("there is no backup " + number));
     }
 
-    private static List<RestorePlan> toEndOf(
-            StoredBackup backup, Contents contents, Moment moment) {
+    /** Returns all ways to restore a backup. */
+    static List<RestorePlan> toEndOf(StoredBackup backup, Contents contents) {
         List<StoredBackup> until =
                 contents.backups().stream()
                         .filter(other -> other.number() <= backup.number())
                         .toList();
         History history = History.endingWith(backup, until);
-        return all(history, history.parts().size() - 1, moment);
+        return endingIn(history, history.parts().size() - 1, backup.sequence());
     }
 
-    /**
-     * Looks for a moment in the newest history that begins before it.
-     *
-     * @param name of the moment, in words
-     * @param isBegun whether a history begins at the moment, or before
-     * @param isKnown whether it does not end before
-     * @param isPassed whether a part of the log has something after the moment
-     */
-    private static List<RestorePlan> within(
-            Contents contents,
-            Moment moment,
-            int line,
-            String name,
-            Predicate<History> isBegun,
-            Predicate<History> isKnown,
-            Predicate<StoredPart> isPassed) {
-        newest(contents);
-        History later = null;
-        List<History> histories =
-                History.all(
-                        contents.backups(),
-                        backup ->
-                                line == BackupRepository.ANY_LINE || contents.line(backup) == line);
-        if (histories.isEmpty()) {
-            throw new IllegalArgumentException("there is no line %s of history".formatted(line));
+    /** Looks for a sequence number in the newest history that begins before it. */
+    private static List<RestorePlan> upTo(long sequence, Contents contents, int line) {
+        boolean isAnyLine = line == BackupRepository.ANY_LINE;
+        if (isAnyLine) {
+            newestOfOneStore(contents);
+        } else {
+            newest(contents);
         }
-        for (History history : histories) {
-            if (isBegun.test(history)) {
-                if (!isKnown.test(history)) {
-                    throw missing(name, history, later);
-                }
+        String earlier = null;
+        String later = null;
+        for (History history :
+                History.all(
+                        contents.backups(), isAnyLine ? _ -> true : contents.timeline(line)::has)) {
+            if (history.firstSequence() > sequence) {
+                later = words(history.firstMillis(), history.firstSequence());
+            } else if (history.head().sequence() < sequence) {
+                earlier = words(history.head().knownMillis(), history.head().sequence());
+                break;
+            } else {
                 int last = 0;
-                while (last < history.parts().size() - 1
-                        && !isPassed.test(history.parts().get(last))) {
+                while (history.parts().get(last).nextSequence() <= sequence) {
                     last++;
                 }
-                return all(history, last, moment);
+                return endingIn(history, last, sequence);
             }
-            later = history;
         }
-        throw missing(name, null, later);
+        throw new IllegalArgumentException(missing("sequence number " + sequence, earlier, later));
     }
 
     /**
      * Returns the ways that end in a part of the log. The parts before it have nothing after the
      * moment, and so the tables that end before it have nothing either.
      */
-    private static List<RestorePlan> all(History history, int last, Moment moment) {
+    static List<RestorePlan> endingIn(History history, int last, long sequence) {
         return history.bases().reversed().stream()
                 .filter(base -> base.part() <= last)
                 .map(
@@ -157,7 +148,7 @@ record RestorePlan(
                                         base.version(),
                                         base.files(),
                                         history.parts().subList(base.part(), last + 1),
-                                        moment))
+                                        sequence))
                 .toList();
     }
 
@@ -168,24 +159,22 @@ record RestorePlan(
         return all;
     }
 
-    private static IllegalArgumentException missing(
-            String name, @Nullable History earlier, @Nullable History later) {
+    /** Returns the message for a moment that no backup has, with the nearest ones. */
+    static String missing(String name, @Nullable String earlier, @Nullable String later) {
         List<String> nearest = new ArrayList<>();
         if (earlier != null) {
-            nearest.add(
-                    "the last moment before it is "
-                            + words(earlier.head().lastMillis(), earlier.head().sequence()));
+            nearest.add("the last moment before it is " + earlier);
         }
         if (later != null) {
-            nearest.add(
-                    "the first moment after it is "
-                            + words(later.firstMillis(), later.firstSequence()));
+            nearest.add("the first moment after it is " + later);
         }
-        return new IllegalArgumentException(
-                "the backups do not have %s: %s".formatted(name, String.join(", ", nearest)));
+        if (nearest.isEmpty()) {
+            nearest.add("all of their times are out of order or in the future");
+        }
+        return "the backups do not have %s: %s".formatted(name, String.join(", ", nearest));
     }
 
-    private static String words(long millis, long sequence) {
+    static String words(long millis, long sequence) {
         return "%s, sequence number %s".formatted(Instant.ofEpochMilli(millis), sequence);
     }
 }

@@ -8,6 +8,7 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.EndMark;
 import dev.logkv.engine.log.LogEnd;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.version.Manifest;
@@ -42,12 +43,23 @@ final class StoreRestore {
     private final FileSystem fileSystem;
     private final Directory repository;
     private final RestorePlan plan;
+    private final List<String> feeds;
+    private final long nowMillis;
     private final Passage passage;
 
     /**
      * @param plan whose files were {@linkplain FileCheck#soundOf found good}
+     * @param feeds names of the feeds that are marked as lost in the store
      */
-    StoreRestore(FileSystem fileSystem, Directory repository, RestorePlan plan, Passage passage) {
+    StoreRestore(
+            FileSystem fileSystem,
+            Directory repository,
+            RestorePlan plan,
+            List<String> feeds,
+            long nowMillis,
+            Passage passage) {
+        this.feeds = feeds;
+        this.nowMillis = nowMillis;
         this.fileSystem = fileSystem;
         this.repository = repository;
         this.plan = plan;
@@ -123,22 +135,13 @@ final class StoreRestore {
             RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
             LogEnd end =
                     new LogEnd(SegmentHeader.BYTES, header.firstSequence(), header.createdMillis());
-            while (records.next() && isWanted(records)) {
+            while (records.next() && records.nextSequence() - 1 <= plan.sequence()) {
                 if (records.operations() > 0) {
                     end = new LogEnd(records.end(), records.nextSequence(), records.timeMillis());
                 }
             }
             return end;
         }
-    }
-
-    private boolean isWanted(RecordScanner record) {
-        return switch (plan.moment()) {
-            case Moment.Newest() -> true;
-            case Moment.OfBackup(long _) -> true;
-            case Moment.AtTime(long millis) -> record.timeMillis() <= millis;
-            case Moment.AtSequence(long sequence) -> record.nextSequence() - 1 <= sequence;
-        };
     }
 
     private void checkSpace(Directory directory) throws IOException {
@@ -170,6 +173,7 @@ final class StoreRestore {
             copy(log.get(i).file(), log.get(i).file().bytes(), directory);
         }
         copyLast(log.getLast().file(), end, directory);
+        LostFeeds.mark(directory, plan.backup().storeId(), feeds, nowMillis);
         directory.sync();
         Manifest.create(
                         directory,

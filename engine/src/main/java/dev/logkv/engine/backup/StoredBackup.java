@@ -1,5 +1,6 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.version.Version;
 import java.util.ArrayList;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
  * @param files the tables, and the segments with values that these point to
  * @param parts of the log, oldest first, at least one. Those before {@link Version#log} are in the
  *     tables already; they join this backup to earlier ones
+ * @param lineage how it relates to earlier backups
+ * @param isExtra whether a bulk load or a gap in the log forced it; a prune does not count it
+ * @param feeds names of the store's feeds, see {@link LostFeeds}
  */
 record StoredBackup(
         long number,
@@ -34,11 +38,24 @@ record StoredBackup(
         long heldBytes,
         Version version,
         List<StoredFile> files,
-        List<StoredPart> parts) {
+        List<StoredPart> parts,
+        Lineage lineage,
+        boolean isExtra,
+        List<String> feeds) {
 
     StoredBackup {
         files = List.copyOf(files);
         parts = List.copyOf(parts);
+        feeds = List.copyOf(feeds);
+    }
+
+    Timeline.Key timeline() {
+        return new Timeline.Key(storeId, version.branch(), lineage.fork().number());
+    }
+
+    /** Returns whether a store has the id and the branch of this backup. */
+    boolean isOf(StoredState state) {
+        return storeId.equals(state.storeId()) && version.branch().equals(state.branch());
     }
 
     /** Returns the parts that are not in the tables. */
@@ -47,15 +64,26 @@ record StoredBackup(
     }
 
     /** Returns this backup with another log, which begins in the same way. */
-    StoredBackup with(List<StoredPart> longer, long millis) {
+    StoredBackup with(List<StoredPart> longer, long millis, List<String> feedNames) {
         return new StoredBackup(
-                number, storeId, hashSeed, millis, heldBytes, version, files, longer);
+                number, storeId, hashSeed, millis, heldBytes, version, files, longer, lineage,
+                isExtra, feedNames);
     }
 
-    /** Returns the same state as a backup with another number. */
-    StoredBackup as(long other) {
+    /** Returns the same state as an extra backup with another number. */
+    StoredBackup asExtra(long other, Lineage present) {
         return new StoredBackup(
-                other, storeId, hashSeed, madeMillis, heldBytes, version, files, parts);
+                other,
+                storeId,
+                hashSeed,
+                madeMillis,
+                heldBytes,
+                version,
+                files,
+                parts,
+                present,
+                true,
+                feeds);
     }
 
     /**
@@ -68,7 +96,7 @@ record StoredBackup(
                 && !names.contains(parts.get(first).file().name())) {
             first++;
         }
-        return with(parts.subList(first, parts.size()), madeMillis);
+        return with(parts.subList(first, parts.size()), madeMillis, feeds);
     }
 
     /** Returns the names of all files that this backup has, also to be joined to earlier ones. */

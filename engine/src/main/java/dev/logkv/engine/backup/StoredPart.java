@@ -7,7 +7,7 @@ import dev.logkv.engine.log.LogAnchor;
  *
  * @param file what has its bytes
  * @param begin what its header says about its place in the log
- * @param createdMillis when the segment was begun; no record before it is later
+ * @param createdMillis when the segment was begun
  * @param lastChecksum of its last record, or of the header if it has none
  * @param nextSequence sequence number of the operation after it
  * @param lastMillis time of its last record

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Deletes from a repository what is of no use. The file of a backup goes before those that it
@@ -45,10 +46,22 @@ final class Sweep {
     }
 
     /**
-     * Deletes the files that no backup needs, and returns how long they were. Does nothing while a
-     * backup cannot be read: nobody knows what that one needs.
+     * Deletes the files that no backup needs, unless a restore is running. One that begins later
+     * needs none of them.
      */
-    static long unneeded(Directory directory) throws IOException {
+    static void unneeded(Directory directory) throws IOException {
+        Directory.Exclusion exclusion = directory.exclude();
+        if (exclusion != null) {
+            exclusion.close();
+            deleteUnneeded(directory);
+        }
+    }
+
+    /**
+     * Returns how long the deleted files were. Does nothing while a backup cannot be read, because
+     * what that one needs is unknown.
+     */
+    private static long deleteUnneeded(Directory directory) throws IOException {
         Contents contents = Contents.of(directory);
         if (!contents.damaged().isEmpty()) {
             return 0;
@@ -91,21 +104,34 @@ final class Sweep {
     }
 
     /**
-     * Deletes all but the newest backups, and what only the others needed. One that cannot be read
-     * is not among those that are kept, but goes only when it is older.
+     * Deletes all but the newest backups of each series, and what only the others needed. Deletes
+     * nothing while a restore is running.
      */
     static Backup.Pruned prune(Directory directory, int keep) throws IOException {
-        Contents contents = Contents.of(directory);
-        List<StoredBackup> readable = contents.backups();
-        long oldest = readable.size() < keep ? 0 : readable.get(readable.size() - keep).number();
-        int deleted = 0;
-        for (String name : contents.names()) {
-            if (RepositoryFiles.backupNumber(name).orElse(oldest) < oldest) {
-                directory.delete(name);
-                deleted++;
+        List<Long> expired = expired(Contents.of(directory), keep);
+        try (Directory.Exclusion exclusion = directory.exclude()) {
+            if (exclusion == null) {
+                return new Backup.Pruned(0, 0, !expired.isEmpty());
+            }
+            for (long number : expired) {
+                directory.delete(RepositoryFiles.backupName(number));
             }
         }
         directory.sync();
-        return new Backup.Pruned(deleted, unneeded(directory));
+        return new Backup.Pruned(expired.size(), deleteUnneeded(directory));
+    }
+
+    /** A backup that cannot be read is not among those that are kept, but goes only when older. */
+    private static List<Long> expired(Contents contents, int keep) {
+        Set<Long> expired = new TreeSet<>();
+        for (Series series : Series.all(contents.backups())) {
+            long oldest = series.oldestKept(keep);
+            series.backups().stream()
+                    .map(StoredBackup::number)
+                    .filter(number -> number < oldest)
+                    .forEach(expired::add);
+            expired.addAll(contents.damaged().headMap(oldest).keySet());
+        }
+        return List.copyOf(expired);
     }
 }

@@ -29,6 +29,12 @@ public final class Log {
 
     private static final byte[] NO_OPERATIONS = {};
 
+    /**
+     * How far the clock may go back without a roll, in milliseconds. Small corrections are common,
+     * and a record gets the time of its predecessor then.
+     */
+    private static final long CLOCK_STEP_MILLIS_MAX = 1_000;
+
     private static final VarHandle END_POSITION;
 
     static {
@@ -103,11 +109,17 @@ public final class Log {
 
     /**
      * Returns whether the record that was started fits the active segment, with room for a mark
-     * after it.
+     * after it. Times never decrease within a segment, so it does not after the clock was set back.
      */
     public boolean hasRoom(long nowMillis) {
-        return active.hasRoom(
-                encoder.recordBytes() + RecordFormat.HEADER_BYTES, nextSequence, nowMillis);
+        Segment segment = active;
+        return !isClockSetBack(segment, nowMillis)
+                && segment.hasRoom(
+                        encoder.recordBytes() + RecordFormat.HEADER_BYTES, nextSequence, nowMillis);
+    }
+
+    private static boolean isClockSetBack(Segment segment, long nowMillis) {
+        return segment.lastMillis() - nowMillis > CLOCK_STEP_MILLIS_MAX;
     }
 
     /** Returns the capacity that a segment needs for the record that was started, and a mark. */
@@ -365,7 +377,9 @@ public final class Log {
         SegmentHeader header =
                 next.header(
                         sealed.header().storeId(),
-                        Math.max(nowMillis, sealed.lastMillis()),
+                        isClockSetBack(sealed, nowMillis)
+                                ? nowMillis
+                                : Math.max(nowMillis, sealed.lastMillis()),
                         blank.capacity());
         Segment started = Segment.start(blank, header);
         // In this order: force() must find the sealed one when it sees the new one.

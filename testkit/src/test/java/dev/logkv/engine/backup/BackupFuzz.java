@@ -22,7 +22,7 @@ public final class BackupFuzz {
                     "backup",
                     BackupFuzz.class,
                     BackupFuzz::fuzzerTestOneInput,
-                    List.of(GoldenBackupTest.golden()));
+                    List.of(GoldenBackupTest.golden(1), GoldenBackupTest.golden(2)));
 
     private BackupFuzz() {}
 

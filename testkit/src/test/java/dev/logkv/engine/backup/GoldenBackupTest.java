@@ -10,6 +10,7 @@ import dev.logkv.engine.entry.ValueReference;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
@@ -26,19 +27,26 @@ import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The bytes of a backup's file, as version 1 wrote them first. The golden file never changes after
- * a release: a test that fails here found a change of the format.
+ * The bytes of a backup's file, in each version. A golden file never changes after a release: a
+ * test that fails here found a change of the format.
  */
 @Tag("text")
 class GoldenBackupTest {
 
-    private static final String GOLDEN = "/golden/backup-v1.backup";
     private static final long MILLIS = 1_700_000_000_000L;
 
     /** Everything that a backup can have. */
-    private static StoredBackup sample() {
+    private static StoredBackup sample(int format) {
+        Lineage lineage =
+                new Lineage(
+                        new Location("db1", "/srv/d\u00e4ta", 4_711),
+                        2,
+                        true,
+                        new Lineage.Fork(4, MILLIS - 1, true));
         LogAnchor second = new LogAnchor(2, 1_001, 65_000, 1, 65_000, 0x12345678);
         LogAnchor third = new LogAnchor(3, 1_501, 95_000, 2, 30_000, 0x9abcdef0);
         TableProperties properties =
@@ -88,31 +96,39 @@ class GoldenBackupTest {
                                 MILLIS + 30_000,
                                 0x44444444,
                                 1_600,
-                                MILLIS + 50_000)));
+                                MILLIS + 50_000)),
+                format == 1 ? Lineage.UNKNOWN : lineage,
+                format > 1,
+                format == 1 ? List.of(LostFeeds.ANY) : List.of("audit", "search"));
     }
 
-    static byte[] golden() {
+    static byte[] golden(int format) {
         try (InputStream in =
-                Objects.requireNonNull(GoldenBackupTest.class.getResourceAsStream(GOLDEN))) {
+                Objects.requireNonNull(
+                        GoldenBackupTest.class.getResourceAsStream(
+                                "/golden/backup-v" + format + ".backup"))) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    @Test
-    void write_theSameBackup_givesTheSameBytes() {
-        assertThat(BackupFormat.toBytes(sample())).isEqualTo(golden());
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void write_theSameBackup_givesTheSameBytes(int format) {
+        assertThat(BackupFormat.toBytes(sample(format))).isEqualTo(golden(format));
     }
 
-    @Test
-    void read_goldenFile_isTheBackup() {
-        assertThat(BackupFormat.read(golden(), 5)).isEqualTo(sample());
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void read_goldenFile_isTheBackup(int format) {
+        assertThat(BackupFormat.read(golden(format), 5)).isEqualTo(sample(format));
     }
 
-    @Test
-    void read_anyBitFlipped_isRefused() {
-        byte[] bytes = golden();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void read_anyBitFlipped_isRefused(int format) {
+        byte[] bytes = golden(format);
         for (int at = 0; at < bytes.length; at++) {
             bytes[at] ^= 1;
             assertThatThrownBy(() -> BackupFormat.read(bytes, 5))
@@ -127,7 +143,7 @@ class GoldenBackupTest {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
                 Directory directory = fs.openDirectory(Path.of("/backups"));
                 StoreFile file = directory.create("000000000005.backup")) {
-            file.write(0, MemorySegment.ofArray(golden()));
+            file.write(0, MemorySegment.ofArray(golden(1)));
             BackupDump.dump(file, out);
         }
         assertThat(out)

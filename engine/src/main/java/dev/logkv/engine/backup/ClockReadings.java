@@ -1,0 +1,213 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.RecordScanner;
+import dev.logkv.engine.log.SegmentHeader;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the clocks showed along one timeline, and which state that makes of a wanted time.
+ *
+ * <p>Batches, segments and backups each carry a reading of a clock. Two readings that are out of
+ * order do not tell which of them is wrong, so neither is trusted. The wanted time has a state only
+ * if no batch lies between the last trusted reading up to that time and the first one after it.
+ *
+ * <p>A reading far in the future, or far before the timeline, is taken to be wrong and casts no
+ * doubt on others. Otherwise one write with a clock that is a year off would make a year ambiguous.
+ */
+final class ClockReadings {
+
+    /** How far readings may be out of order: clocks of two processes, and writes not yet synced. */
+    private static final long SKEW_MILLIS = 2_000;
+
+    /** How much later than a backup its last batch may be: the clock is read before the log. */
+    private static final long BACKUP_MILLIS = 60_000;
+
+    /** How far off a reading must be to count as wrong: more than any mistaken time zone. */
+    private static final long IMPLAUSIBLE_MILLIS = Duration.ofDays(7).toMillis();
+
+    /**
+     * One reading of a clock.
+     *
+     * @param before sequence number of the store before it
+     * @param after sequence number after it; greater only for a batch
+     * @param isBackup whether it is the time up to which a backup is complete
+     * @param history that has the state after it
+     */
+    record Reading(long millis, long before, long after, boolean isBackup, History history) {
+
+        /** Returns its place in the log. Readings between the same two batches have no order. */
+        private long position() {
+            return before + after;
+        }
+
+        String text() {
+            return RestorePlan.words(millis, after);
+        }
+    }
+
+    /**
+     * The trusted readings around the wanted time.
+     *
+     * @param last the last one up to it
+     * @param next the first one after it
+     * @param state the reading after which the store was as at that time; null if that is unknown
+     * @param crossings if a wrong clock may be the reason, the sequence numbers at which a clock
+     *     passed that time
+     */
+    record Bounds(
+            @Nullable Reading last,
+            @Nullable Reading next,
+            @Nullable Reading state,
+            List<Long> crossings) {}
+
+    private final long wantedMillis;
+    private final List<Reading> readings = new ArrayList<>();
+
+    ClockReadings(long wantedMillis) {
+        this.wantedMillis = wantedMillis;
+    }
+
+    /** Adds the readings of a history. Reads only the segments that span the wanted time. */
+    void add(History history, Timeline timeline, Directory repository) throws IOException {
+        for (StoredPart part : history.parts()) {
+            add(part.createdMillis(), part.begin().firstSequence() - 1, false, history);
+            add(part.lastMillis(), part.nextSequence() - 1, false, history);
+            if (part.createdMillis() <= wantedMillis && wantedMillis < part.lastMillis()) {
+                addBatches(part, history, repository);
+            }
+        }
+        for (StoredBackup backup : timeline.backups()) {
+            if (history.contains(backup)) {
+                boolean isInOrder = backup.lastMillis() - backup.madeMillis() <= BACKUP_MILLIS;
+                add(
+                        isInOrder ? backup.knownMillis() : backup.madeMillis(),
+                        backup.sequence(),
+                        true,
+                        history);
+            }
+        }
+    }
+
+    private void add(long millis, long sequence, boolean isBackup, History history) {
+        readings.add(new Reading(millis, sequence, sequence, isBackup, history));
+    }
+
+    /** Adds the two batches around the wanted time; times never decrease within a segment. */
+    private void addBatches(StoredPart part, History history, Directory repository)
+            throws IOException {
+        new FileCheck(repository, new Passage(ProgressListener.NONE, 0)).require(part.file());
+        try (StoreFile file = repository.open(part.file().name());
+                Arena arena = repository.newArena()) {
+            MemorySegment bytes = file.map(part.file().bytes(), false, arena);
+            SegmentHeader header = SegmentHeader.read(bytes, file.name(), part.number());
+            RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
+            Reading last = null;
+            while (records.next()) {
+                if (records.operations() > 0) {
+                    Reading batch =
+                            new Reading(
+                                    records.timeMillis(),
+                                    records.firstSequence() - 1,
+                                    records.nextSequence() - 1,
+                                    false,
+                                    history);
+                    if (batch.millis > wantedMillis) {
+                        readings.add(batch);
+                        break;
+                    }
+                    last = batch;
+                }
+            }
+            if (last != null) {
+                readings.add(last);
+            }
+        }
+    }
+
+    /**
+     * Judges the readings.
+     *
+     * @param nowMillis by the clock of the restore, which is ignored if it is before the wanted
+     *     time
+     */
+    Bounds bounds(long nowMillis) {
+        readings.sort(
+                Comparator.comparingLong(Reading::position)
+                        .thenComparingLong(Reading::millis)
+                        .thenComparing(Reading::isBackup));
+        long limitMillis = wantedMillis <= nowMillis ? nowMillis : Long.MAX_VALUE;
+        List<Reading> trusted = ordered(plausible(limitMillis), limitMillis);
+        Reading last = null;
+        Reading next = null;
+        for (Reading reading : trusted) {
+            if (reading.millis <= wantedMillis) {
+                last = reading;
+            } else if (next == null) {
+                next = reading;
+            }
+        }
+        boolean isReversed = last != null && next != null && next.before < last.after;
+        if (last != null
+                && !isReversed
+                && ((next != null && next.before == last.after)
+                        || (last.isBackup && last.millis == wantedMillis))) {
+            return new Bounds(last, next, last, List.of());
+        }
+        int from = last == null ? -1 : readings.lastIndexOf(last);
+        int to = next == null ? readings.size() : readings.indexOf(next);
+        return new Bounds(last, next, null, to == from + 1 ? List.of() : crossings());
+    }
+
+    private List<Reading> plausible(long limitMillis) {
+        List<Reading> past =
+                readings.stream()
+                        .filter(reading -> reading.millis - IMPLAUSIBLE_MILLIS <= limitMillis)
+                        .toList();
+        return past.stream()
+                .filter(reading -> reading.millis + IMPLAUSIBLE_MILLIS >= past.getFirst().millis)
+                .toList();
+    }
+
+    /** Returns the readings that are in order with all others, and not in the future. */
+    private static List<Reading> ordered(List<Reading> all, long limitMillis) {
+        long[] earliestAfter = new long[all.size()];
+        long earliest = limitMillis;
+        for (int i = all.size() - 1; i >= 0; i--) {
+            earliestAfter[i] = earliest;
+            earliest = Math.min(earliest, all.get(i).millis);
+        }
+        List<Reading> ordered = new ArrayList<>();
+        long latest = Long.MIN_VALUE;
+        for (int i = 0; i < all.size(); i++) {
+            long millis = all.get(i).millis;
+            if (millis + SKEW_MILLIS >= latest && millis - SKEW_MILLIS <= earliestAfter[i]) {
+                ordered.add(all.get(i));
+            }
+            latest = Math.max(latest, millis);
+        }
+        return ordered;
+    }
+
+    private List<Long> crossings() {
+        Set<Long> sequences = new TreeSet<>();
+        for (int i = 1; i < readings.size(); i++) {
+            Reading before = readings.get(i - 1);
+            if ((before.millis <= wantedMillis) != (readings.get(i).millis <= wantedMillis)) {
+                sequences.add(before.after);
+            }
+        }
+        return List.copyOf(sequences);
+    }
+}

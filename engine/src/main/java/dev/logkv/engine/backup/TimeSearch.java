@@ -1,0 +1,185 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.engine.backup.ClockReadings.Bounds;
+import dev.logkv.engine.backup.ClockReadings.Reading;
+import dev.logkv.engine.fs.Directory;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Finds the timeline and the batch that a store was at, at some time. Engine threads only. */
+final class TimeSearch {
+
+    /** How many sequence numbers the refusal of an ambiguous time lists. */
+    private static final int CROSSINGS_MAX = 8;
+
+    private static final String CHOOSE = "choose a line with --line (Backup.inLine)";
+
+    private final Directory repository;
+    private final Contents contents;
+    private final long millis;
+    private final long nowMillis;
+
+    private record Candidate(Timeline timeline, Bounds bounds) {}
+
+    /**
+     * @param millis the wanted time
+     */
+    TimeSearch(Directory repository, Contents contents, long millis, long nowMillis) {
+        this.repository = repository;
+        this.contents = contents;
+        this.millis = millis;
+        this.nowMillis = nowMillis;
+    }
+
+    /**
+     * Returns all ways to restore the state at that time.
+     *
+     * @param line of history, or {@link BackupRepository#ANY_LINE}
+     * @throws IllegalArgumentException if the backups do not have that state, or it is ambiguous
+     */
+    List<RestorePlan> plans(int line) throws IOException {
+        RestorePlan.newest(contents);
+        Reading state =
+                line == BackupRepository.ANY_LINE ? inAnyLine() : in(contents.timeline(line));
+        List<StoredPart> parts = state.history().parts();
+        int last = 0;
+        while (last + 1 < parts.size()
+                && (parts.get(last).nextSequence() <= state.after()
+                        || (parts.get(last).nextSequence() - 1 == state.after()
+                                && parts.get(last + 1).createdMillis() <= millis))) {
+            last++;
+        }
+        return RestorePlan.endingIn(state.history(), last, state.after());
+    }
+
+    /** A timeline includes what it has inherited, but not the time that its restore has undone. */
+    private Reading in(Timeline timeline) throws IOException {
+        Candidate candidate = candidate(timeline);
+        Reading state = stateOf(candidate, List.of());
+        if (isUndone(candidate)) {
+            throw new IllegalArgumentException(
+                    "line %s of history did not exist at %s: its store was restored at %s; choose an earlier line"
+                            .formatted(
+                                    timeline.line(),
+                                    time(),
+                                    Instant.ofEpochMilli(timeline.fork().millis())));
+        }
+        return state;
+    }
+
+    private Reading inAnyLine() throws IOException {
+        List<Candidate> all = new ArrayList<>();
+        for (Timeline timeline : contents.timelines()) {
+            all.add(candidate(timeline));
+        }
+        all.sort(
+                Comparator.comparingLong(
+                        candidate -> candidate.timeline.backups().getLast().number()));
+        List<Candidate> existing = all.stream().filter(this::existed).toList();
+        if (existing.isEmpty()) {
+            stateOf(all.getFirst(), all);
+            throw new IllegalArgumentException(
+                    "the backups do not have %s: their lines of history did not exist yet%s"
+                            .formatted(time(), alternatives(all)));
+        }
+        Candidate newest = existing.getLast();
+        List<Candidate> inUse =
+                existing.stream()
+                        .filter(
+                                other ->
+                                        other.timeline.line() == newest.timeline.line()
+                                                || isInUseLater(other))
+                        .toList();
+        if (inUse.size() > 1) {
+            throw new IllegalArgumentException(
+                    "%s is ambiguous: %s of history were in use then; %s"
+                            .formatted(time(), lines(inUse), CHOOSE));
+        }
+        return stateOf(newest, all);
+    }
+
+    private Candidate candidate(Timeline timeline) throws IOException {
+        ClockReadings readings = new ClockReadings(millis);
+        for (History history : History.all(contents.backups(), timeline::has).reversed()) {
+            readings.add(history, timeline, repository);
+        }
+        return new Candidate(timeline, readings.bounds(nowMillis));
+    }
+
+    /** Returns whether a timeline is known to have begun by the wanted time. */
+    private boolean existed(Candidate candidate) {
+        Lineage.Fork fork = candidate.timeline.fork();
+        Reading last = candidate.bounds.last();
+        return millis >= candidate.timeline.backups().getFirst().knownMillis()
+                || (fork.isExact()
+                        ? millis >= fork.millis()
+                        : last != null && last.millis() > fork.millis());
+    }
+
+    private static boolean isInUseLater(Candidate candidate) {
+        return candidate.bounds.next() != null;
+    }
+
+    /** Returns whether the time lies between the state that was restored and that restore. */
+    private boolean isUndone(Candidate candidate) {
+        Lineage.Fork fork = candidate.timeline.fork();
+        Reading last = candidate.bounds.last();
+        Reading next = candidate.bounds.next();
+        return fork.isExact()
+                && !existed(candidate)
+                && last != null
+                && last.millis() < millis
+                && next != null
+                && next.millis() >= fork.millis();
+    }
+
+    private Reading stateOf(Candidate candidate, List<Candidate> all) {
+        Bounds bounds = candidate.bounds;
+        Reading state = bounds.state();
+        if (state != null) {
+            return state;
+        }
+        if (!bounds.crossings().isEmpty()) {
+            throw new IllegalArgumentException(
+                    ("%s is ambiguous: the clock of the store or of its backups was wrong around then."
+                                    + " In line %s of history it passes that time at the sequence numbers %s;"
+                                    + " restore to a sequence number, or a backup by its number")
+                            .formatted(
+                                    time(),
+                                    candidate.timeline.line(),
+                                    bounds.crossings().stream().limit(CROSSINGS_MAX).toList()));
+        }
+        Reading last = bounds.last();
+        Reading next = bounds.next();
+        throw new IllegalArgumentException(
+                RestorePlan.missing(
+                                time().toString(),
+                                last == null ? null : last.text(),
+                                next == null ? null : next.text())
+                        + alternatives(all));
+    }
+
+    private String alternatives(List<Candidate> all) {
+        List<Candidate> having =
+                all.stream()
+                        .filter(other -> other.bounds.state() != null && !isUndone(other))
+                        .toList();
+        return having.isEmpty()
+                ? ""
+                : ". The log of %s spans that time; to use it, %s".formatted(lines(having), CHOOSE);
+    }
+
+    private static String lines(List<Candidate> candidates) {
+        return candidates.stream()
+                .map(candidate -> "line " + candidate.timeline.line())
+                .collect(Collectors.joining(" and "));
+    }
+
+    private Instant time() {
+        return Instant.ofEpochMilli(millis);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.logkv.engine.backup;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The backups of one line of history, in which a sequence number has one meaning. A store begins
+ * another timeline when it is restored, repaired, or replaced by an older copy of its files.
+ *
+ * @param line its number in the public API, from 1
+ * @param fork where it begins
+ * @param backups oldest first; at least one
+ */
+record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
+
+    /** What the backups of one timeline have in common. */
+    record Key(UUID storeId, UUID branch, long fork) {}
+
+    /** Returns the timelines of a repository's backups, ordered by their first backups. */
+    static List<Timeline> all(List<StoredBackup> backups) {
+        Map<Key, Timeline> all = new LinkedHashMap<>();
+        for (int i = 0; i < backups.size(); i++) {
+            StoredBackup backup = backups.get(i);
+            Timeline timeline = all.get(backup.timeline());
+            if (timeline == null) {
+                Lineage.Fork fork =
+                        backup.lineage().location().isKnown()
+                                ? backup.lineage().fork()
+                                : Lineage.Fork.after(0, backups.subList(0, i));
+                timeline = new Timeline(all.size() + 1, fork, new ArrayList<>());
+                all.put(backup.timeline(), timeline);
+            }
+            timeline.backups.add(backup);
+        }
+        return List.copyOf(all.values());
+    }
+
+    boolean has(StoredBackup backup) {
+        return backups.getFirst().timeline().equals(backup.timeline());
+    }
+}

@@ -1,0 +1,47 @@
+package dev.logkv.engine.version;
+
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+
+/**
+ * The ids of repaired and restored stores, which tell backups where such a store comes from.
+ * Layout: docs/format/backup.md.
+ */
+public final class StoreIds {
+
+    /** The top 32 bits of the lower half of a restored store's branch. On disk: never change. */
+    private static final long RESTORED = 0x52535452L;
+
+    /** Random bits below the time, in the upper half of that branch. On disk: never change. */
+    private static final int TIME_SHIFT = 16;
+
+    private StoreIds() {}
+
+    /** Returns the id of a repaired store: never that of the original, but related to it. */
+    public static UUID repaired(UUID original, UUID random) {
+        long lower = random.getLeastSignificantBits();
+        return new UUID(
+                original.getMostSignificantBits(),
+                lower == original.getLeastSignificantBits() ? ~lower : lower);
+    }
+
+    /** Returns whether two store ids are equal, or come from one store by repairs. */
+    public static boolean areRelated(UUID one, UUID other) {
+        return one.getMostSignificantBits() == other.getMostSignificantBits();
+    }
+
+    /** Returns a new branch that records when its store was restored. */
+    public static UUID restoredBranch(long nowMillis, RandomGenerator random) {
+        return new UUID(
+                (nowMillis << TIME_SHIFT) | random.nextInt(1 << TIME_SHIFT),
+                (RESTORED << Integer.SIZE) | Integer.toUnsignedLong(random.nextInt()));
+    }
+
+    /** Returns when a store was restored, if its branch records that. */
+    public static OptionalLong restoredMillis(UUID branch) {
+        return (branch.getLeastSignificantBits() >>> Integer.SIZE) == RESTORED
+                ? OptionalLong.of(branch.getMostSignificantBits() >> TIME_SHIFT)
+                : OptionalLong.empty();
+    }
+}

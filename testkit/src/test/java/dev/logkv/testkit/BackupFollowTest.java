@@ -1,0 +1,108 @@
+package dev.logkv.testkit;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.testkit.BackupHome.RESTORED;
+import static dev.logkv.testkit.BackupSite.COPY;
+import static dev.logkv.testkit.BackupSite.KEY;
+import static dev.logkv.testkit.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.FeedStart;
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.log.LostFeeds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A backup that follows a store gets all of it, whatever happens to its files and its writer. */
+class BackupFollowTest {
+
+    private final BackupSite site = new BackupSite();
+
+    @AfterEach
+    void close() {
+        site.fs.assertNothingLeaked();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void follow_filesThatAreReplacedByCopies_getsTheNextWrite(boolean isOlderCopy) {
+        site.put(STORE, "one");
+        site.copy(STORE, COPY);
+        site.follow(
+                9,
+                round -> {
+                    if (round == 0 && isOlderCopy) {
+                        site.put(STORE, "two");
+                    } else if (round == 1) {
+                        replaceFiles();
+                        site.put(STORE, "new");
+                    }
+                    return round < 2;
+                });
+        assertThat(site.newestText()).isEqualTo("new");
+    }
+
+    @Test
+    void follow_aWriterThatDiedAfterABatch_getsThatBatch() {
+        site.put(STORE, "one");
+        site.follow(
+                9,
+                round -> {
+                    if (round == 0) {
+                        try (LogKV store = site.open(STORE)) {
+                            store.put(KEY, new byte[] {'2'});
+                            site.copy(
+                                    STORE,
+                                    COPY); // the files before any record says that it is durable
+                        }
+                        replaceFiles();
+                    }
+                    return round < 1;
+                });
+        assertThat(site.newestText()).isEqualTo("2");
+        assertThat(site.numbers()).containsExactly(1L);
+    }
+
+    @Test
+    void restoreAndRepair_carryTheNamesOfFeeds() throws IOException {
+        site.put(STORE, "one");
+        site.create(STORE);
+        site.follow(
+                9,
+                round -> {
+                    if (round == 0) {
+                        try (LogKV store = site.open(STORE)) {
+                            store.changes("search", FeedStart.now()).close();
+                        }
+                    }
+                    return round < 1;
+                });
+        site.backups.restore(RESTORED, new Moment.OfBackup(1), NONE);
+        SimulatedAdmin.of(site.fs).repair(STORE, COPY, NONE);
+        for (Path path : List.of(RESTORED, COPY)) {
+            try (Directory directory = site.fs.openDirectory(path)) {
+                assertThat(LostFeeds.namesIn(directory)).containsExactly("search");
+            }
+        }
+    }
+
+    /** Puts the files of the copy into the store's directory, which stays the same. */
+    private void replaceFiles() {
+        try (Directory directory = site.fs.openDirectory(STORE)) {
+            for (String name : directory.list()) {
+                directory.delete(name);
+            }
+            DamagedStore.write(site.fs, STORE, DamagedStore.filesOf(site.fs, COPY));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.logkv.testkit;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.testkit.BackupHome.RESTORED;
+import static dev.logkv.testkit.BackupSite.COPY;
+import static dev.logkv.testkit.BackupSite.KEY;
+import static dev.logkv.testkit.BackupSite.MINUTE;
+import static dev.logkv.testkit.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Backup;
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.fs.FileSystem;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which stores a repository accepts, and which of their backups a prune keeps. */
+class BackupRetentionTest {
+
+    private final BackupSite site = new BackupSite();
+
+    @AfterEach
+    void close() {
+        site.fs.assertNothingLeaked();
+    }
+
+    private void begin() {
+        site.put(STORE, "production");
+        site.create(STORE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "checkpoint", "restore", "repair"})
+    void create_ofACopyBesideItsOriginal_isRefusedUntilItAdopts(String way) {
+        begin();
+        switch (way) {
+            case "files" -> site.copy(STORE, COPY);
+            case "restore" -> site.backups.restore(COPY, new Moment.Newest(), NONE);
+            case "repair" -> SimulatedAdmin.of(site.fs).repair(STORE, COPY, NONE);
+            default -> {
+                try (LogKV store = site.open(STORE)) {
+                    store.checkpoint(COPY);
+                }
+            }
+        }
+        site.put(COPY, "staging");
+        site.put(STORE, "still in use");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> site.create(COPY))
+                .withMessageContaining("is a copy of");
+        assertThat(site.numbers()).containsExactly(1L);
+
+        site.backups.adopting().create(COPY, NONE);
+        site.create(COPY);
+        site.backups.prune(1);
+        assertThat(site.numbers()).containsExactly(3L);
+        assertThat(site.newestText()).isEqualTo("staging");
+    }
+
+    @Test
+    void prune_withACopyOnAnotherHost_keepsTheBackupsOfEach() {
+        begin();
+        site.copy(STORE, COPY);
+        BackupRepository remote =
+                site.backups(
+                        Interception.of(
+                                FileSystem.class,
+                                (_, method, arguments) ->
+                                        switch (method.getName()) {
+                                            case "host" -> "staging";
+                                            case "directoryNumber" -> -1L;
+                                            default ->
+                                                    Interception.call(site.fs, method, arguments);
+                                        }));
+        site.put(STORE, "staging");
+        remote.create(STORE, NONE);
+        remote.create(STORE, NONE);
+        remote.prune(1);
+        assertThat(site.numbers()).containsExactly(1L, 3L);
+
+        site.copy(COPY, STORE);
+        site.create(STORE);
+        assertThat(site.newestText()).isEqualTo("production");
+        remote.create(STORE, NONE);
+        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+        assertThat(site.backups.list().backups())
+                .extracting(Backup.Entry::store)
+                .containsExactly(1, 2, 1, 2);
+    }
+
+    @Test
+    void create_ofAMovedStore_continuesItsBackups() throws IOException {
+        begin();
+        site.fs.renameDirectory(STORE, COPY);
+        site.put(COPY, "moved");
+        site.create(COPY);
+        assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsOnly(1);
+        assertThat(site.backups.prune(1).backups()).isOne();
+    }
+
+    @Test
+    void create_afterARepairInPlace_continuesInAnotherLine() {
+        begin();
+        long before = site.put(STORE, "before");
+        site.create(STORE);
+        SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+        site.create(STORE);
+
+        assertThat(site.backups.list().backups())
+                .extracting(Backup.Entry::line)
+                .containsExactly(1, 1, 2);
+        assertThat(site.textAt(before)).isEqualTo("before");
+        assertThat(site.backups.prune(1).backups()).isEqualTo(2);
+        assertThat(site.newestText()).isEqualTo("before");
+    }
+
+    @Test
+    void prune_doesNotCountTheBackupsBeforeLoads() {
+        begin();
+        site.backups.keepLog(STORE, 1 << 30);
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "before");
+            store.load(load -> load.put(KEY, KEY));
+        }
+        site.create(STORE);
+        site.backups.prune(2);
+        assertThat(site.backups.list().backups())
+                .extracting(Backup.Entry::isExtra)
+                .containsExactly(false, true, false);
+    }
+
+    @Test
+    void follow_withFrequentLoads_keepsTheScheduledBackupsAndTheSchedule() {
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "first");
+            site.follow(
+                    2,
+                    round -> {
+                        store.load(load -> load.put(KEY, KEY));
+                        site.clock.advance(15 * MINUTE);
+                        return round < 6;
+                    });
+        }
+        assertThat(site.textOf(1)).isEqualTo("first");
+        assertThat(site.backups.list().backups())
+                .hasSizeGreaterThan(6)
+                .filteredOn(backup -> !backup.isExtra())
+                .hasSize(2);
+    }
+
+    @Test
+    void prune_duringARestore_isDeferred() {
+        begin();
+        site.create(STORE);
+        Set<Backup.Pruned> results = new HashSet<>();
+        site.backups.restore(
+                RESTORED,
+                new Moment.OfBackup(1),
+                (done, total) -> {
+                    if (results.isEmpty()) {
+                        results.add(site.backups.prune(1));
+                    }
+                });
+        assertThat(results).containsExactly(new Backup.Pruned(0, 0, true));
+        assertThat(site.backups.prune(1).backups()).isOne();
+    }
+
+    @Test
+    void verify_ofBackupsThatArePrunedMeanwhile_checksTheirSuccessors() {
+        begin();
+        Backup.Verified verified =
+                site.backups.verify(
+                        (_, _) -> {
+                            if (site.numbers().contains(1L)) {
+                                site.create(STORE);
+                                site.backups.prune(1);
+                            }
+                        });
+        assertThat(verified.sound()).containsExactly(2L);
+    }
+}
