@@ -17,7 +17,7 @@ class InMemoryGarbageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 4_000}) // in tables, and in the value log
-    void put_overwritesForLong_staysWithinBudgetAndFourTimesTheData(int valueBytes) {
+    void put_overwritesForLong_keepsGarbageBounded(int valueBytes) {
         int keys = LIVE_BYTES / valueBytes;
         byte[] value = new byte[valueBytes];
         Random random = new Random(1);
@@ -26,7 +26,8 @@ class InMemoryGarbageTest {
                 for (int i = 0; i < keys; i++) {
                     db.put(key(random.nextInt(keys)), value);
                 }
-                assertThat(db.stats().diskBytes()).isLessThan(BUDGET_BYTES + 4L * LIVE_BYTES);
+                // Twice the budget, because writers are slowed, not stopped, when compaction lags.
+                assertThat(db.stats().diskBytes()).isLessThan(2L * BUDGET_BYTES + 4L * LIVE_BYTES);
             }
         }
     }

@@ -31,7 +31,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class OtherSystemsTest {
 
     private static final String QUICK =
-            "(OpenStoreOperations|DiskFileSystemContract|StoreArguments)Test#.*";
+            "(OpenStoreOperations|DiskFileSystemContract|ChangeFeed|StoreLock)Test#.*";
 
     /** Tests that need Linux itself, or a rule that the system lacks. */
     private static List<String> inapplicable(StandIn system) {
@@ -48,7 +48,21 @@ class OtherSystemsTest {
                                 "StoreLincheckTest"));
         if (system == StandIn.WINDOWS) {
             // They replace, delete or move what is open.
-            tests.add("DiskFileSystemContractTest#rename_ontoAnother");
+            tests.addAll(
+                    List.of(
+                            "DiskFileSystemContractTest#rename_ontoAnother",
+                            "ReadOnlyStoreTest#checkpoint_ofAnotherStore",
+                            "ReadOnlyStoreTest#refresh_ofACopy",
+                            "ReplacedFilesTest",
+                            "StoreCloseTest#close_valueIsWrittenInPlace",
+                            "StoreListenerTest#close_inAShutdownHook",
+                            "StoreMovedTest"));
+            // They need link counts.
+            tests.addAll(
+                    List.of(
+                            "LinkedBusyStoreTest",
+                            "LinkedStoreTest",
+                            "ReadOnlyStoreTest#checkpoint_besideAWriter"));
         }
         return tests;
     }

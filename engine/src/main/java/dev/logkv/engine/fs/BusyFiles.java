@@ -27,16 +27,37 @@ final class BusyFiles {
 
     private static final long RETRY_NANOS = 5_000_000;
 
-    private final Set<Path> pending = ConcurrentHashMap.newKeySet();
+    private static final long SWEEP_INTERVAL_NANOS = 1_000_000_000;
+
+    /** Of all directories, because a file can outlive the one that it was deleted from. */
+    private static final Set<Path> PENDING = ConcurrentHashMap.newKeySet();
+
+    private static volatile long sweptNanos = System.nanoTime();
+
+    private BusyFiles() {}
 
     /** Deletes a file, or else frees its name and leaves it to a later {@link #sweep}. */
-    void delete(Path file) throws IOException {
-        sweep();
+    static void delete(Path file) throws IOException {
+        sweepIfDue();
+        delete(file, file);
+    }
+
+    private static void delete(Path file, Path sibling) throws IOException {
         try {
             Files.delete(file);
         } catch (AccessDeniedException e) {
-            pending.add(
-                    Files.move(file, file.resolveSibling(UUID.randomUUID() + SUFFIX), ATOMIC_MOVE));
+            PENDING.add(
+                    Files.move(
+                            file, sibling.resolveSibling(UUID.randomUUID() + SUFFIX), ATOMIC_MOVE));
+        }
+    }
+
+    /** Clears the pending files out of a directory that is about to be deleted. */
+    static synchronized void moveToParent(Path directory) throws IOException {
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+            for (Path file : left) {
+                delete(file, directory);
+            }
         }
     }
 
@@ -59,21 +80,28 @@ final class BusyFiles {
     }
 
     /** Takes over the files that an earlier writer could not delete. */
-    void adopt(Path directory) {
+    static void adopt(Path directory) {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-            left.forEach(pending::add);
+            left.forEach(PENDING::add);
         } catch (IOException | DirectoryIteratorException e) {
             // They only take space, and the next writer tries again.
         }
         sweep();
     }
 
+    static void sweepIfDue() {
+        if (System.nanoTime() - sweptNanos >= SWEEP_INTERVAL_NANOS) {
+            sweep();
+        }
+    }
+
     /** Deletes the pending files that are no longer mapped. */
-    void sweep() {
-        for (Path file : Set.copyOf(pending)) {
+    static synchronized void sweep() {
+        sweptNanos = System.nanoTime();
+        for (Path file : Set.copyOf(PENDING)) {
             try {
                 Files.deleteIfExists(file);
-                pending.remove(file);
+                PENDING.remove(file);
             } catch (IOException e) {
                 // Still mapped.
             }

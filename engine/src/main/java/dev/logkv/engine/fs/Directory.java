@@ -91,7 +91,8 @@ public interface Directory extends AutoCloseable {
      * more then, by nobody.
      *
      * @return false if that is not possible: the other directory is on another device, or nobody
-     *     could find out later that the file has two names
+     *     could find out later that the file has two names. The latter is no obstacle for a
+     *     subdirectory
      */
     default boolean link(String name, Directory target) throws IOException {
         return false;

@@ -68,7 +68,11 @@ final class DirectoryLock {
     /** When this was last found to be held; long ago if it was found to be lost since. */
     private volatile long heldNanos;
 
-    private DirectoryLock(Place place, LockFile file, String line) {
+    /** Identifies the file where there are no inodes. */
+    private final @Nullable FileStamp stamp;
+
+    private DirectoryLock(Place place, LockFile file, String line) throws IOException {
+        this.stamp = place.inode == null ? FileStamp.of(place.lockFile()) : null;
         this.directory = place.real;
         this.inode = place.inode;
         this.key = place.key();
@@ -288,9 +292,11 @@ final class DirectoryLock {
     /** A directory that was moved has taken the file with it. */
     private boolean isFileInPlace() throws IOException {
         try {
-            return inode == null
-                    || file.isAt(directory.resolve(Directory.LOCK_FILE))
-                    || !inode.isAt(directory);
+            if (inode == null) {
+                FileStamp present = FileStamp.of(directory.resolve(Directory.LOCK_FILE));
+                return stamp != null && present != null && stamp.key().equals(present.key());
+            }
+            return file.isAt(directory.resolve(Directory.LOCK_FILE)) || !inode.isAt(directory);
         } catch (AccessDeniedException e) {
             return true; // nothing is known against it
         }
@@ -300,7 +306,7 @@ final class DirectoryLock {
     private @Nullable Holder successor() throws IOException {
         synchronized (HELD) {
             Path path = directory.resolve(Directory.LOCK_FILE);
-            if (Inode.ifThere(path) == null) {
+            if (FileStamp.of(path) == null) {
                 return null;
             }
             try (LockFile other = LockFile.open(path)) {

@@ -20,12 +20,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +56,6 @@ final class DiskDirectory implements Directory {
     private final @Nullable Inode inode;
 
     private final Set<OpenOption> options;
-
-    /** Used where there are no inodes, as on Windows. */
-    private final BusyFiles busy = new BusyFiles();
 
     private volatile @Nullable DirectoryLock lock;
 
@@ -187,7 +182,7 @@ final class DiskDirectory implements Directory {
     @Override
     public void delete(String name) throws IOException {
         if (inode == null) {
-            busy.delete(resolveToChange(name));
+            BusyFiles.delete(resolveToChange(name));
         } else {
             Files.delete(resolveToChange(name));
         }
@@ -196,7 +191,10 @@ final class DiskDirectory implements Directory {
     @Override
     public boolean link(String name, Directory target) throws IOException {
         Path file = resolveInPlace(name);
-        if (!(target instanceof DiskDirectory other) || Inode.of(file) == null) {
+        // A subdirectory holds files of this store that are never rewritten: no link count is
+        // needed.
+        if (!(target instanceof DiskDirectory other)
+                || (inode == null && !other.path.startsWith(path))) {
             return false;
         }
         try {
@@ -211,15 +209,7 @@ final class DiskDirectory implements Directory {
 
     @Override
     public @Nullable FileStamp stamp(String name) throws IOException {
-        try {
-            BasicFileAttributes file =
-                    Files.readAttributes(resolve(name), BasicFileAttributes.class);
-            return new FileStamp(
-                    file.fileKey() == null ? file.creationTime() : file.fileKey(),
-                    file.lastModifiedTime().to(TimeUnit.NANOSECONDS));
-        } catch (NoSuchFileException e) {
-            return null;
-        }
+        return FileStamp.of(resolve(name));
     }
 
     @Override
@@ -247,7 +237,7 @@ final class DiskDirectory implements Directory {
      */
     @Override
     public long freeBytes() throws IOException {
-        busy.sweep();
+        BusyFiles.sweepIfDue();
         File file = path.toFile();
         long free = file.getUsableSpace();
         if (free > 0) {
@@ -285,7 +275,7 @@ final class DiskDirectory implements Directory {
     public synchronized void lock() throws IOException {
         lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path));
         if (inode == null) {
-            busy.adopt(path);
+            BusyFiles.adopt(path);
         }
         try {
             writer = await(RangeLocks.rangeOf(WRITER, inode), Mode.EXCLUSIVE, WRITER_ATTEMPTS);
@@ -348,7 +338,7 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void close() throws IOException {
-        busy.sweep();
+        BusyFiles.sweep();
         DirectoryLock held = lock;
         lock = null;
         try (NamedLock _ = readers;

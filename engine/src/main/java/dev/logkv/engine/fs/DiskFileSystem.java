@@ -93,7 +93,7 @@ public final class DiskFileSystem implements FileSystem {
             Files.deleteIfExists(path.resolve(Directory.LOCK_FILE));
             Files.deleteIfExists(path.resolve(DirectoryLock.UNFINISHED));
             Files.deleteIfExists(path.resolve(RangeLocks.NAME));
-            new BusyFiles().adopt(path);
+            BusyFiles.moveToParent(path);
             Files.delete(path);
         }
     }
