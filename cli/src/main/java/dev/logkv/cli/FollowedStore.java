@@ -51,8 +51,11 @@ final class FollowedStore {
     private boolean goesOn(Backup.Created made, ProgressBar progress) {
         boolean isOver = streams.isInterrupted();
         if (made.number() != told || isOver) {
-            told = made.number();
             progress.close();
+            if (told == 0) {
+                BackupStores.warning(backup.list()).ifPresent(streams::say);
+            }
+            told = made.number();
             streams.out().line(BackupCommand.words(made, repository));
             streams.out().flush();
         }
