@@ -14,6 +14,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import java.io.IOException;
 import java.util.HashSet;
@@ -172,6 +173,34 @@ class BackupRetentionTest {
                 });
         assertThat(results).containsExactly(new Backup.Pruned(0, 0, true));
         assertThat(site.backups.prune(1).backups()).isOne();
+    }
+
+    @Test
+    void restore_fromReadOnlyMediaWithoutLocks_succeeds() {
+        begin();
+        FileSystem media =
+                Interception.of(
+                        FileSystem.class,
+                        (_, method, arguments) -> {
+                            Object result = Interception.call(site.fs, method, arguments);
+                            return result instanceof Directory directory
+                                            && directory.path().equals(BackupHome.BACKUPS)
+                                    ? withoutLocks(directory)
+                                    : result;
+                        });
+        assertThat(site.backups(media).restore(RESTORED, new Moment.Newest(), NONE).sequence())
+                .isOne();
+    }
+
+    private static Directory withoutLocks(Directory directory) {
+        return Interception.of(
+                Directory.class,
+                (_, method, arguments) ->
+                        switch (method.getName()) {
+                            case "share", "lock", "create", "rename", "delete" ->
+                                    throw new IOException("Read-only file system");
+                            default -> Interception.call(directory, method, arguments);
+                        });
     }
 
     @Test
