@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
+import dev.logkv.Expiry;
+import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.Range;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +72,54 @@ class GuideTest {
                 });
     }
 
+    boolean allow(Bucket limits, byte[] client) {
+        return limits.add(client, 1, Expiry.keepOrAfter(Duration.ofMinutes(1))) <= 100;
+    }
+
+    boolean acquireOrRenew(Bucket leases, byte[] name, byte[] owner) {
+        Expiry term = Expiry.after(Duration.ofSeconds(30));
+        return leases.compareAndSet(name, owner, owner, term)
+                || leases.putIfAbsent(name, owner, term) == null;
+    }
+
+    boolean rename(LogKV db, Bucket accounts, String from, String to) {
+        return db.transact(
+                transaction -> {
+                    var balances = transaction.asMap(accounts, KeyCodec.ofString(), MONEY);
+                    if (!balances.containsKey(from) || balances.containsKey(to)) {
+                        return false;
+                    }
+                    balances.put(to, balances.remove(from));
+                    return true;
+                });
+    }
+
+    @Test
+    void rateLimitAndLease_endWithTheirTime() {
+        VirtualClock clock = new VirtualClock();
+        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+                LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, clock).db()) {
+            for (int i = 0; i < 240; i++) {
+                assertThat(allow(db, bytes("client"))).isEqualTo(i % 120 < 100);
+                assertThat(acquireOrRenew(db, bytes("lease"), bytes("a"))).isTrue();
+                clock.advance(500);
+                assertThat(acquireOrRenew(db, bytes("lease"), bytes("b"))).isFalse();
+            }
+            clock.advance(30_000);
+            assertThat(acquireOrRenew(db, bytes("lease"), bytes("b"))).isTrue();
+        }
+    }
+
+    @Test
+    void rename_movesTheBalanceOnce() {
+        try (LogKV db = LogKV.inMemory()) {
+            db.put(bytes("a"), MONEY.encode(7L));
+            assertThat(rename(db, db, "a", "b")).isTrue();
+            assertThat(rename(db, db, "a", "c")).isFalse();
+            assertThat(db.get(bytes("b"))).isEqualTo(MONEY.encode(7L));
+        }
+    }
+
     @Test
     void transfer_movesWhatIsThere() {
         try (LogKV db = LogKV.inMemory()) {
@@ -119,7 +170,7 @@ class GuideTest {
                         .results()
                         .map(GuideTest::inOneLine)
                         .toList();
-        assertThat(methods).hasSize(3);
+        assertThat(methods).hasSize(6);
         assertThat(source.replaceAll("\\s+", " ").replace("byte @Nullable []", "byte[]"))
                 .contains(methods);
     }
