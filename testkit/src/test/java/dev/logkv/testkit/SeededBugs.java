@@ -21,6 +21,7 @@ final class SeededBugs {
         all.addAll(ofHolds());
         all.addAll(ofBackups());
         all.addAll(ofLoads());
+        all.addAll(YearBugs.all());
         return all;
     }
 

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
  * {@code elsewhere} for crashes of a system whose forces leave mappings alone, {@code damage of the
  * log}, {@code of tables}, {@code of values} or {@code of the manifest}, {@code model}, {@code
  * transactions}, {@code holds}, {@code readers} of the log, {@code backups made}, {@code deleted}
- * or {@code restored}, and {@code heap} where the engine has {@link HeapFaults}. What a suite finds
- * it throws. Made by name, in a class loader of its own: see {@link PatchedEngine}.
+ * or {@code restored}, {@code year} with a seed, and {@code heap} where the engine has {@link
+ * HeapFaults}. What a suite finds it throws. Made by name, in a class loader of its own: see {@link
+ * PatchedEngine}.
  */
 final class SmallSuite implements Consumer<String> {
 
@@ -48,6 +49,7 @@ final class SmallSuite implements Consumer<String> {
                         new BatchReaderModelTest()
                                 .next_whileOthersWrite_givesEveryDurableBatchOnce(SEED);
                 case "backups" -> backups(rest);
+                case "year" -> OperatorYear.run(Long.parseLong(rest));
                 case "heap" -> heap();
                 default -> throw new IllegalArgumentException("there is no suite " + suite);
             }
