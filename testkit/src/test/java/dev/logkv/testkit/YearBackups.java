@@ -165,7 +165,7 @@ final class YearBackups {
     void corrupt() throws IOException {
         create();
         for (String kind : List.of("table", "values", "log")) {
-        site.flipBit(BACKUPS, ".*\\." + kind);
+            site.flipBit(BACKUPS, ".*\\." + kind);
         }
         suspectUpTo = scheduled.lastKey();
         if (site.random.nextBoolean()) {

@@ -9,7 +9,11 @@ final class YearBugs {
 
     static List<SeededBug> all() {
         return List.of(
-bug("one corrupt block stops all compaction", "tree/CompactionTask.java", "if (containment.contain(cause)) {", "if (false) {"),
+                bug(
+                        "one corrupt block stops all compaction",
+                        "tree/CompactionTask.java",
+                        "if (containment.contain(cause)) {",
+                        "if (false) {"),
                 bug(
                         "a wrong clock stamps all later batches",
                         "log/Log.java",
