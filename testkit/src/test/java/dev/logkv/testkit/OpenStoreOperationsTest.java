@@ -16,6 +16,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.testkit.standin.StandIn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +68,28 @@ class OpenStoreOperationsTest {
         backup.restore(temp.resolve("restored"));
         assertHasKey(temp.resolve("restored"));
         assertHasKey(temp.resolve("checkpoint"));
+    }
+
+    @Test
+    void backup_repositoryIsCorrupt_replacesTheBadFiles() throws IOException {
+        Backup backup = Backup.in(temp.resolve("backups"));
+        try (LogKV db = LogKV.open(store())) {
+            db.put(key(1), key(2));
+            db.flush();
+            db.put(key(2), key(2));
+            backup.create(store());
+            for (Path file : FlatDirectories.files(temp.resolve("backups"))) {
+                if (file.toString().endsWith(".table") || file.toString().endsWith(".log")) {
+                    byte[] bytes = Files.readAllBytes(file);
+                    bytes[100] ^= 1;
+                    Files.write(file, bytes);
+                }
+            }
+            assertThat(backup.verify().problems()).isNotEmpty();
+            backup.create(store());
+        }
+        backup.restore(temp.resolve("restored"));
+        assertHasKey(temp.resolve("restored"));
     }
 
     @Test

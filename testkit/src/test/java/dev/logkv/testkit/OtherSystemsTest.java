@@ -31,7 +31,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class OtherSystemsTest {
 
     private static final String QUICK =
-            "(OpenStoreOperations|DiskFileSystemContract|ChangeFeed|StoreLock)Test#.*";
+            "(OpenStoreOperationsTest|DiskFileSystemContractTest|ChangeFeedTest#bulkLoad"
+                    + "|StoreLockTest#sync).*";
 
     /** Tests that need Linux itself, or a rule that the system lacks. */
     private static List<String> inapplicable(StandIn system) {
