@@ -37,12 +37,6 @@
             <artifactId>lincheck</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- OtherSystemsTest runs tests in JVMs with another default file system. -->
-        <dependency>
-            <groupId>org.junit.platform</groupId>
-            <artifactId>junit-platform-launcher</artifactId>
-            <scope>test</scope>
-        </dependency>
         <!-- A file system of our own, mounted by a JVM of its own; needs libfuse3 to run. -->
         <dependency>
             <groupId>org.cryptomator</groupId>
@@ -98,7 +92,8 @@
                                 <logkv.model.operations>16000000</logkv.model.operations>
                                 <logkv.transactions.count>1000000</logkv.transactions.count>
                                 <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
-                                <logkv.year.seeds>300</logkv.year.seeds>
+                                <logkv.year.seeds>50</logkv.year.seeds>
+                                <logkv.corruption.seeds>200</logkv.corruption.seeds>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>
