@@ -11,9 +11,12 @@ import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.Moment;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LostFeeds;
+import dev.logkv.engine.log.SegmentFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +51,34 @@ class BackupFollowTest {
                     return round < 2;
                 });
         assertThat(site.newestText()).isEqualTo("new");
+    }
+
+    /** Copying over existing files keeps their inodes. */
+    @Test
+    void follow_anIdleStoreThatIsOverwrittenByAnOlderCopy_getsTheNextWrite() {
+        site.put(STORE, "one");
+        site.copy(STORE, COPY);
+        site.put(STORE, "undone".repeat(20));
+        site.follow(
+                9,
+                round -> {
+                    if (round == 0) {
+                        overwriteLog();
+                        site.put(STORE, "new");
+                    }
+                    return round < 2;
+                });
+        assertThat(site.newestText()).isEqualTo("new");
+    }
+
+    private void overwriteLog() {
+        String name = SegmentFiles.name(1);
+        try (Directory directory = site.fs.openDirectory(STORE);
+                StoreFile file = directory.open(name)) {
+            file.write(0, MemorySegment.ofArray(DamagedStore.filesOf(site.fs, COPY).get(name)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

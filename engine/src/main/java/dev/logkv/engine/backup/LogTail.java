@@ -71,6 +71,12 @@ final class LogTail implements AutoCloseable {
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();
+        try {
+            batches.stamp(); // from now on, a refresh notices a log that is overwritten in place
+        } catch (Throwable failure) {
+            Cleanup.after(failure, batches::close);
+            throw failure;
+        }
     }
 
     /**
