@@ -22,6 +22,7 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import java.io.IOException;
@@ -188,8 +189,25 @@ class FeedContinuityTest {
         db.dropFeed("one");
         db.changes("one", FeedStart.now()).close();
         assertLost(() -> db.changes("two", FeedStart.now()), "records no feeds");
+        assertLost(() -> db.changes("two", FeedStart.now()), "call dropFeed(\"two\")");
         db.dropFeed("");
         db.changes("two", FeedStart.now()).close();
+    }
+
+    /** Recycling overwrites the header first, so the records may still pass their checksums. */
+    @Test
+    void segmentThatIsBeingRecycled_yieldsNoBatch() throws IOException {
+        put("a");
+        try (LogKV reader = reader();
+                ChangeFeed feed = reader.changes(FeedStart.now())) {
+            put("b");
+            db.close();
+            try (Directory directory = fs.openDirectory(PATH);
+                    StoreFile file = directory.open(SegmentFiles.name(1))) {
+                file.write(0, MemorySegment.ofArray(new byte[SegmentHeader.BYTES]));
+            }
+            assertLost(feed::next, "has not kept");
+        }
     }
 
     @Test

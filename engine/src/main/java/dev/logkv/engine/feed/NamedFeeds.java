@@ -82,7 +82,10 @@ public final class NamedFeeds {
         }
         if (mayBeInherited(name)) {
             throw FeedLosses.because(
-                    "this store comes from a backup that records no feeds, so feed '%s' may have missed changes. If it is new, drop it once; otherwise"
+                    ("this store comes from a backup that records no feeds, so feed '%1$s' may have"
+                                    + " missed changes. If it is new, call dropFeed(\"%1$s\") once"
+                                    + " (changes --name '%1$s' --drop); dropping the empty name declares"
+                                    + " all names new. Otherwise")
                             .formatted(name),
                     1);
         }
