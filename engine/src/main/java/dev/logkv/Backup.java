@@ -69,7 +69,8 @@ public final class Backup {
      * Returns the same backups, for a copy that replaces the store they were made of. {@link
      * #create} and {@link #follow} accept the copy although the original is still there, and {@link
      * #prune} counts all earlier backups as the copy's from then on. One backup made this way is
-     * enough.
+     * enough, unless the store is in a new place each time, like a file-system snapshot with the
+     * date in its path.
      */
     public Backup adopting() {
         return new Backup(repository.adopting(), listener, line);
@@ -162,8 +163,9 @@ public final class Backup {
      *
      * @param target directory for the store, new or empty. If this fails, nothing is left there
      * @throws LogKVException.Corruption if something that is needed is damaged
-     * @throws IllegalArgumentException if there is none, or it is of a copy whose original is
-     *     backed up here too
+     * @throws IllegalArgumentException if there is none, or it is of a copy whose original has
+     *     backups here too; see {@link #adopting}. A restored store is no copy unless its original
+     *     is known to have been in use since
      */
     public Restored restore(Path target) {
         return repository.restore(target, new Moment.Newest(), listener);

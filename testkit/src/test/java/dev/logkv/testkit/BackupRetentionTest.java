@@ -17,7 +17,9 @@ import dev.logkv.engine.backup.Moment;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -71,17 +73,7 @@ class BackupRetentionTest {
     void prune_withACopyOnAnotherHost_keepsTheBackupsOfEach() {
         begin();
         site.copy(STORE, COPY);
-        BackupRepository remote =
-                site.backups(
-                        Interception.of(
-                                FileSystem.class,
-                                (_, method, arguments) ->
-                                        switch (method.getName()) {
-                                            case "host" -> "staging";
-                                            case "directoryNumber" -> -1L;
-                                            default ->
-                                                    Interception.call(site.fs, method, arguments);
-                                        }));
+        BackupRepository remote = on("staging", -1);
         site.put(STORE, "staging");
         remote.create(STORE, NONE);
         remote.create(STORE, NONE);
@@ -96,6 +88,100 @@ class BackupRetentionTest {
         assertThat(site.backups.list().backups())
                 .extracting(Backup.Entry::store)
                 .containsExactly(1, 2, 1, 2);
+    }
+
+    /** Returns the repository as a host sees it on which every directory has one inode. */
+    private BackupRepository on(String host, long inode) {
+        return site.backups(
+                Interception.of(
+                        FileSystem.class,
+                        (_, method, arguments) ->
+                                switch (method.getName()) {
+                                    case "host" -> host;
+                                    case "directoryNumber" -> inode;
+                                    default -> Interception.call(site.fs, method, arguments);
+                                }));
+    }
+
+    /** The roots of all ext4 volumes have one inode number, and a cloned disk keeps its numbers. */
+    @Test
+    void prune_withOnePathAndInodeOnManyHosts_tellsARestartFromACopy() {
+        site.put(STORE, "old");
+        site.copy(STORE, COPY);
+        for (String container : List.of("first", "second")) {
+            site.put(STORE, container);
+            on(container, 2).create(STORE, NONE);
+        }
+        site.copy(COPY, STORE);
+        on("staging", 2).create(STORE, NONE);
+        site.backups.prune(1);
+        assertThat(site.numbers()).containsExactly(2L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restore_thatWouldReturnACopy_isRefusedUntilItAdopts(boolean isRestored) {
+        begin();
+        if (isRestored) {
+            site.backups.restore(COPY, new Moment.Newest(), NONE);
+        } else {
+            site.copy(STORE, COPY);
+        }
+        site.clock.advance(MINUTE);
+        long before = site.put(STORE, "still in use");
+        site.create(STORE);
+        site.copy(COPY, STORE);
+        long after = site.put(STORE, "staging");
+        on("staging", -1).create(STORE, NONE);
+
+        for (Moment moment :
+                List.of(new Moment.Newest(), new Moment.AtTime(after), new Moment.AtSequence(2))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> site.text(moment, BackupRepository.ANY_LINE))
+                    .withMessageContainingAll("is ambiguous", "staging:", "--adopt");
+        }
+        assertThat(site.textOf(3)).isEqualTo("staging");
+        assertThat(site.text(new Moment.AtTime(after), 2)).isEqualTo("staging");
+        assertThat(site.text(new Moment.AtTime(before), 1)).isEqualTo("still in use");
+        on("staging", -1).adopting().create(STORE, NONE);
+        assertThat(site.newestText()).isEqualTo("staging");
+    }
+
+    @Test
+    void restore_ofARestoredStore_isRefusedOnceItsOriginalIsWrittenAgain() {
+        begin();
+        site.backups.restore(COPY, new Moment.Newest(), NONE);
+        site.put(COPY, "successor");
+        site.create(COPY);
+        assertThat(site.newestText()).isEqualTo("successor");
+        site.put(STORE, "only idle");
+        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prune_ofAFreshCheckpointEachNight_countsThemAsOneStore(boolean isDeleted) {
+        try (LogKV store = site.open(STORE)) {
+            for (int night = 1; night <= 3; night++) {
+                Path checkpoint = Path.of("/night" + night);
+                site.put(store, "night " + night);
+                store.checkpoint(checkpoint);
+                site.create(checkpoint);
+                site.backups.prune(2);
+                if (isDeleted) {
+                    site.delete(checkpoint);
+                }
+            }
+            store.checkpoint(COPY);
+        }
+        assertThat(site.numbers()).containsExactly(2L, 3L);
+        assertThat(site.newestText()).isEqualTo("night 3");
+
+        site.put(COPY, "staging");
+        site.delete(Path.of("/night3"));
+        site.create(COPY);
+        site.backups.prune(1);
+        assertThat(site.numbers()).containsExactly(3L, 4L);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup;
 
-import dev.logkv.LogKVException;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
@@ -8,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +21,7 @@ final class Admission {
     private final StoredState state;
     private final Contents contents;
     private final Location location;
+    private final CopyCheck copies;
 
     Admission(Places places, Path store, StoredState state, Contents contents) throws IOException {
         this.places = places;
@@ -30,6 +29,7 @@ final class Admission {
         this.state = state;
         this.contents = contents;
         this.location = Location.of(places.fileSystem(), store);
+        this.copies = new CopyCheck(places, location, state.storeId(), state.branch());
     }
 
     /**
@@ -80,7 +80,7 @@ final class Admission {
             }
         }
         for (Series series : all) {
-            if (isMoved(series)) {
+            if (isMoved(series) || isNextCheckpoint(series)) {
                 return series;
             }
         }
@@ -94,45 +94,31 @@ final class Admission {
         if (continuity == Continuity.BROKEN) {
             return false;
         }
-        return !before.isKnown()
-                || (before.host().equals(location.host())
-                        && (continuity == Continuity.PROVEN || before.inode() == location.inode())
-                        && !hasStore(before, series.newest()::isOf));
+        if (!before.isKnown() || before.mayBeSameVolume(location)) {
+            return true;
+        }
+        return before.host().equals(location.host())
+                && (continuity == Continuity.PROVEN || before.inode() == location.inode())
+                && !copies.hasStore(before, series.newest()::isOf);
     }
 
-    /** A restored store is a successor, not a copy, if its original was not written since. */
+    /** Checkpoints that were never written to are states of their source, wherever they are. */
+    private boolean isNextCheckpoint(Series series) {
+        StoredBackup last = series.newest();
+        return series.location().host().equals(location.host())
+                && last.sequence() < state.nextSequence()
+                && StoreIds.isUnchangedCheckpoint(last.version().branch(), last.sequence() + 1)
+                && StoreIds.isUnchangedCheckpoint(state.branch(), state.nextSequence())
+                && StoreIds.haveSameSource(last.version().branch(), state.branch());
+    }
+
     private void checkNoCopyOf(Location original) {
-        long restoredMillis = StoreIds.restoredMillis(state.branch()).orElse(Long.MIN_VALUE);
-        if (hasStore(
-                original,
-                other ->
-                        StoreIds.areRelated(other.storeId(), state.storeId())
-                                && (other.branch().equals(state.branch())
-                                        || other.lastMillis() > restoredMillis))) {
+        if (copies.hasOriginalAt(original)) {
             throw new IllegalArgumentException(
                     ("%s has backups of another store, %s, and %s is a copy of it: use another"
                                     + " directory. If the copy replaces that store, back it up once with"
                                     + " --adopt (Backup.adopting)")
                             .formatted(places.path(), original.path(), store));
-        }
-    }
-
-    /** Returns whether another directory has a readable store that passes a test. */
-    private boolean hasStore(Location other, Predicate<StoredState> test) {
-        if (!other.isKnown()) {
-            return false;
-        }
-        try {
-            Path path = store.getFileSystem().getPath(other.path());
-            if (places.fileSystem().realPath(path).toString().equals(location.path())) {
-                return false; // this store, perhaps through a link that a move has left
-            }
-            places.checkSource(path);
-            try (StoredState found = StoredState.open(places.fileSystem(), path, 0)) {
-                return test.test(found);
-            }
-        } catch (IOException | LogKVException | IllegalArgumentException missing) {
-            return false;
         }
     }
 

@@ -235,6 +235,9 @@ public final class BackupRepository {
             Contents contents = Contents.of(directory);
             long nowMillis = clock.millis();
             List<RestorePlan> plans = RestorePlan.all(directory, contents, moment, line, nowMillis);
+            if (line == ANY_LINE && !(moment instanceof Moment.OfBackup)) {
+                CopyCheck.checkDefault(places, contents, plans.getFirst().backup());
+            }
             Passage passage = new Passage(listener, StoreRestore.bytes(plans.getFirst()));
             RestorePlan plan = new FileCheck(directory, passage).soundOf(plans);
             UUID branch = StoreIds.restoredBranch(nowMillis, random);

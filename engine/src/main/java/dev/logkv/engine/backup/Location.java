@@ -25,13 +25,17 @@ record Location(String host, String path, long inode) {
         return !path.isEmpty();
     }
 
-    /**
-     * Returns whether two locations are one place. Either the inode may differ, as after a restore
-     * or a repair, or the host, as after the restart of a container.
-     */
+    /** Returns whether two locations are one place. A restore or a repair changes the inode. */
     boolean isSamePlace(Location other) {
-        return path.equals(other.path)
-                && (host.equals(other.host) || (inode != 0 && inode == other.inode));
+        return path.equals(other.path) && host.equals(other.host);
+    }
+
+    /**
+     * Returns whether at most the host differs, as after the restart of a container. That is no
+     * proof: the roots of volumes and the directories of cloned disks have equal inodes too.
+     */
+    boolean mayBeSameVolume(Location other) {
+        return path.equals(other.path) && inode != 0 && inode == other.inode;
     }
 
     /** Returns this for messages and listings. */

@@ -40,29 +40,12 @@ record RestorePlan(
             Directory repository, Contents contents, Moment moment, int line, long nowMillis)
             throws IOException {
         return switch (moment) {
-            case Moment.Newest() -> toEndOf(newestOfOneStore(contents), contents);
+            case Moment.Newest() -> toEndOf(newest(contents), contents);
             case Moment.OfBackup(long number) -> toEndOf(numbered(contents, number), contents);
             case Moment.AtTime(long millis) ->
                     new TimeSearch(repository, contents, millis, nowMillis).plans(line);
             case Moment.AtSequence(long sequence) -> upTo(sequence, contents, line);
         };
-    }
-
-    /** Refuses the backup of a copy whose original is still being backed up. */
-    private static StoredBackup newestOfOneStore(Contents contents) {
-        StoredBackup newest = newest(contents);
-        long ofOlderStore = 0;
-        for (Series series : Series.all(contents.backups())) {
-            if (series.newest().number() == newest.number() && ofOlderStore > series.first()) {
-                throw new IllegalArgumentException(
-                        ("the newest backup is ambiguous: two copies of the store are backed up here,"
-                                        + " the first up to backup %s and the second up to backup %s;"
-                                        + " restore a backup by its number, or a moment in a given line")
-                                .formatted(ofOlderStore, newest.number()));
-            }
-            ofOlderStore = Math.max(ofOlderStore, series.newest().number());
-        }
-        return newest;
     }
 
     /** Returns the newest backup, or throws if there is none or its file is corrupt. */
@@ -108,11 +91,7 @@ record RestorePlan(
     /** Looks for a sequence number in the newest history that begins before it. */
     private static List<RestorePlan> upTo(long sequence, Contents contents, int line) {
         boolean isAnyLine = line == BackupRepository.ANY_LINE;
-        if (isAnyLine) {
-            newestOfOneStore(contents);
-        } else {
-            newest(contents);
-        }
+        newest(contents);
         String earlier = null;
         String later = null;
         for (History history :

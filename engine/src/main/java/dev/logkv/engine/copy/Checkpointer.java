@@ -11,6 +11,7 @@ import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.View;
+import dev.logkv.engine.version.StoreIds;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.WritePath;
@@ -125,7 +126,7 @@ public final class Checkpointer {
                                 sealed,
                                 new SegmentCopy(newest.header(), newest.bytes()),
                                 end),
-                        branch(),
+                        branch(end),
                         (name, made) -> {
                             health.checkOpen();
                             try (StoreFile file = source.open(name)) {
@@ -165,7 +166,7 @@ public final class Checkpointer {
                                     sealed,
                                     new SegmentCopy(last.header(), bytes(last, arena)),
                                     end),
-                            branch(),
+                            branch(end),
                             (name, made) -> {
                                 health.checkOpen();
                                 made.add(stored.file(name));
@@ -187,8 +188,8 @@ public final class Checkpointer {
         return branch.equals(Version.TRUNK) ? storeId : branch;
     }
 
-    private UUID branch() {
-        return new UUID(random.nextLong(), random.nextLong());
+    private UUID branch(LogEnd end) {
+        return StoreIds.checkpointBranch(id(), end.nextSequence(), random);
     }
 
     private static Checkpoint checkpoint(

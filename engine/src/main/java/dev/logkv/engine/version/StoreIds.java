@@ -5,8 +5,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * The ids of repaired and restored stores, which tell backups where such a store comes from.
- * Layout: docs/format/backup.md.
+ * The ids of checkpoints and of repaired and restored stores, which tell backups where such a store
+ * comes from. Layout: docs/format/backup.md.
  */
 public final class StoreIds {
 
@@ -29,6 +29,26 @@ public final class StoreIds {
     /** Returns whether two store ids are equal, or come from one store by repairs. */
     public static boolean areRelated(UUID one, UUID other) {
         return one.getMostSignificantBits() == other.getMostSignificantBits();
+    }
+
+    /** Returns a new branch that records of which store, and where in its log, a checkpoint is. */
+    public static UUID checkpointBranch(UUID source, long nextSequence, RandomGenerator random) {
+        return new UUID(
+                random.nextLong(),
+                ((source.getMostSignificantBits() ^ source.getLeastSignificantBits())
+                                << Integer.SIZE)
+                        | Integer.toUnsignedLong((int) nextSequence));
+    }
+
+    /** Returns whether a store is a checkpoint that was not written to. */
+    public static boolean isUnchangedCheckpoint(UUID branch, long nextSequence) {
+        return (int) branch.getLeastSignificantBits() == (int) nextSequence;
+    }
+
+    /** Returns whether two checkpoints were made of one store. */
+    public static boolean haveSameSource(UUID branch, UUID other) {
+        return (branch.getLeastSignificantBits() >>> Integer.SIZE)
+                == (other.getLeastSignificantBits() >>> Integer.SIZE);
     }
 
     /** Returns a new branch that records when its store was restored. */

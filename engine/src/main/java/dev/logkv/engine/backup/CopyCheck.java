@@ -1,0 +1,97 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.version.StoreIds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * Tells a copy of a store, such as one for staging, from its successor: a restored store whose
+ * original was not written since the restore. Engine threads only.
+ *
+ * @param location of the store in question
+ * @param storeId of that store
+ * @param branch of that store
+ */
+record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
+
+    /**
+     * Checks a backup that a restore has chosen by default.
+     *
+     * @throws IllegalArgumentException if it is of a copy of a store with earlier backups
+     */
+    static void checkDefault(Places places, Contents contents, StoredBackup chosen) {
+        List<Series> all = Series.all(contents.backups());
+        List<Series> earlier =
+                all.stream().takeWhile(series -> !series.backups().contains(chosen)).toList();
+        Series own = all.get(earlier.size());
+        StoredBackup first = own.backups().getFirst();
+        CopyCheck check =
+                new CopyCheck(places, own.location(), first.storeId(), first.version().branch());
+        for (Series series : earlier) {
+            StoredBackup original = series.newest();
+            if (original.number() > own.first() || check.isCopyOf(original)) {
+                throw new IllegalArgumentException(
+                        ("the store to restore is ambiguous: %s may be of a copy, and the original's"
+                                        + " newest is %s. Restore a backup by its number, or a moment in a given"
+                                        + " line. If the copy has replaced the original, back it up once with"
+                                        + " --adopt (Backup.adopting)")
+                                .formatted(text(chosen, contents), text(original, contents)));
+            }
+        }
+    }
+
+    private static String text(StoredBackup backup, Contents contents) {
+        Location source = backup.lineage().location();
+        return "backup %s (line %s%s)"
+                .formatted(
+                        backup.number(),
+                        contents.timeline(backup).line(),
+                        source.isKnown() ? ", " + source.text() : "");
+    }
+
+    /** Format version 1 records too little to tell. */
+    private boolean isCopyOf(StoredBackup original) {
+        Location source = original.lineage().location();
+        return source.isKnown()
+                && (!succeeds(original.version().branch(), original.lastMillis())
+                        || hasOriginalAt(source));
+    }
+
+    /** Returns whether the store is a copy of one that is still in another directory. */
+    boolean hasOriginalAt(Location original) {
+        return hasStore(
+                original,
+                other ->
+                        StoreIds.areRelated(other.storeId(), storeId)
+                                && !succeeds(other.branch(), other.lastMillis()));
+    }
+
+    private boolean succeeds(UUID otherBranch, long lastWriteMillis) {
+        return !otherBranch.equals(branch)
+                && lastWriteMillis <= StoreIds.restoredMillis(branch).orElse(Long.MIN_VALUE);
+    }
+
+    /** Returns whether another directory has a readable store that passes a test. */
+    boolean hasStore(Location other, Predicate<StoredState> test) {
+        if (!other.isKnown()) {
+            return false;
+        }
+        try {
+            Path path = places.path().getFileSystem().getPath(other.path());
+            if (places.fileSystem().realPath(path).toString().equals(location.path())) {
+                return false; // this store, perhaps through a link that a move has left
+            }
+            places.checkSource(path);
+            try (StoredState found = StoredState.open(places.fileSystem(), path, 0)) {
+                return test.test(found);
+            }
+        } catch (IOException | LogKVException | IllegalArgumentException missing) {
+            return false;
+        }
+    }
+}
