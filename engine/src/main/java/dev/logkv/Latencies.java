@@ -153,7 +153,7 @@ public record Latencies(
          */
         LOCK,
 
-        /** A transaction that others were always faster than, and that goes first now. */
+        /** A transaction, or a poll of a map, that was overtaken repeatedly and goes first now. */
         PRECEDENCE,
 
         /** A bulk load that becomes part of the store. */

@@ -10,6 +10,7 @@ import dev.logkv.Entry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Transaction;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -49,6 +50,37 @@ class MapDecodingTest {
                 .isThrownBy(key.equals("z") ? map::pollLastEntry : map::pollFirstEntry);
         assertThat(db.get(bytes(key))).isEqualTo(BAD);
         assertThat(db.get(KEY)).isNotNull();
+    }
+
+    @Test
+    void poll_newHeadDuringEveryDecoding_doesNotStarve() throws InterruptedException {
+        var plain = db.asMap(KeyCodec.ofLong(), Codec.ofLong());
+        plain.put(0L, 0L);
+        List<Thread> producers = new ArrayList<>();
+        Codec<Long> overtaken =
+                Codec.of(
+                        Codec.ofLong()::encode,
+                        value -> {
+                            long next = producers.size() + 1L;
+                            assertThat(next).as("attempts").isLessThan(30);
+                            producers.add(runUntilDoneOrWaiting(() -> plain.put(next, next)));
+                            return Codec.ofLong().decode(value);
+                        });
+
+        var polled = db.asMap(KeyCodec.ofLong(), overtaken).pollLastEntry();
+
+        for (Thread producer : producers) {
+            producer.join();
+        }
+        assertThat(plain).hasSize(producers.size()).doesNotContainKey(polled.getKey());
+    }
+
+    private static Thread runUntilDoneOrWaiting(Runnable action) {
+        Thread thread = Thread.ofPlatform().start(action);
+        while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        return thread;
     }
 
     @Test

@@ -17,9 +17,9 @@ import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.typed.BucketMap;
-import dev.logkv.engine.typed.BucketSource;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.Mutation;
+import dev.logkv.engine.write.Precedence;
 import dev.logkv.engine.write.Take;
 import dev.logkv.engine.write.Update;
 import dev.logkv.engine.write.WritePath;
@@ -47,6 +47,7 @@ class StoreBucket implements Bucket {
     private final ReadPath readPath;
     private final Transacting transacting;
     private final Transactions transactions;
+    private final Precedence precedence;
     private final Events events;
     private final Loads loads;
     private final InstantSource clock;
@@ -66,6 +67,7 @@ class StoreBucket implements Bucket {
         this.readPath = parts.readPath();
         this.transacting = parts.transacting();
         this.transactions = new Transactions(parts);
+        this.precedence = parts.precedence();
         this.events = parts.events();
         this.loads = parts.loads();
         this.clock = parts.environment().clock();
@@ -362,13 +364,13 @@ class StoreBucket implements Bucket {
     @Override
     public <K, V> ConcurrentNavigableMap<K, V> asMap(
             KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
-        return new BucketMap<>(new BucketSource(this, expiry, this::removeFirst), keys, values);
+        return new BucketMap<>(new StoreSource(this, expiry, precedence), keys, values);
     }
 
     /**
      * Unlike a compare-and-set, a {@link Take} also clears the tombstones at the head of a queue.
      */
-    private boolean removeFirst(Range range, byte[] key, byte[] value) {
+    boolean removeFirst(Range range, byte[] key, byte[] value) {
         transacting.check();
         checkWritable();
         Predicate<Entry> isSame =

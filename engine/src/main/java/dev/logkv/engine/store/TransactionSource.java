@@ -75,11 +75,6 @@ record TransactionSource(
     }
 
     @Override
-    public boolean removeFirst(Range range, byte[] key, byte[] value) {
-        return compareAndSet(key, value, null);
-    }
-
-    @Override
     public void delete(byte[] key) {
         transaction.delete(bucket, key);
     }

@@ -7,22 +7,18 @@ import dev.logkv.Range;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A bucket as the source of a map.
- *
- * @param expiry of the values that the map stores
- */
-public record BucketSource(Bucket bucket, Expiry expiry, Removal removal) implements MapSource {
+/** Any implementation of {@link Bucket} as the source of a map. */
+public class BucketSource implements MapSource {
 
-    /** Implements {@link MapSource#removeFirst}, for which {@link Bucket} has no method. */
-    @FunctionalInterface
-    public interface Removal {
-        boolean removeFirst(Range range, byte[] key, byte[] value);
-    }
+    private final Bucket bucket;
+    private final Expiry expiry;
 
-    /** Makes the source for any implementation of {@link Bucket}. */
+    /**
+     * @param expiry of the values that the map stores
+     */
     public BucketSource(Bucket bucket, Expiry expiry) {
-        this(bucket, expiry, (_, key, value) -> bucket.compareAndSet(key, value, null));
+        this.bucket = bucket;
+        this.expiry = expiry;
     }
 
     @Override
@@ -60,11 +56,6 @@ public record BucketSource(Bucket bucket, Expiry expiry, Removal removal) implem
     @Override
     public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
         return expires() ? bucket.compute(key, function, expiry) : bucket.compute(key, function);
-    }
-
-    @Override
-    public boolean removeFirst(Range range, byte[] key, byte[] value) {
-        return removal.removeFirst(range, key, value);
     }
 
     @Override

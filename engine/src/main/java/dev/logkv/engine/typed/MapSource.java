@@ -2,6 +2,7 @@ package dev.logkv.engine.typed;
 
 import dev.logkv.Cursor;
 import dev.logkv.Range;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,16 @@ public interface MapSource {
     byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function);
 
     /** Removes the entry that was read as the first of a range, or returns false if it changed. */
-    boolean removeFirst(Range range, byte[] key, byte[] value);
+    default boolean removeFirst(Range range, byte[] key, byte[] value) {
+        return compareAndSet(key, value, null);
+    }
+
+    /** Repeats an attempt until it succeeds. It fails if another thread has written to a range. */
+    default void retry(Range range, BooleanSupplier attempt) {
+        while (!attempt.getAsBoolean()) {
+            Thread.onSpinWait();
+        }
+    }
 
     void delete(byte[] key);
 

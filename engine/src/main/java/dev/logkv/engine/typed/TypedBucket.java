@@ -129,16 +129,16 @@ final class TypedBucket<K, V> {
 
     /** Removes the first entry of a range and returns it, or null if there is none. */
     Map.@Nullable Entry<K, V> poll(Range range) {
-        while (true) {
-            StoredEntry first = first(range, true);
-            if (first == null) {
-                return null;
-            }
-            Map.Entry<K, V> decoded = entry(first.copy()); // before the write, because it may fail
-            if (bucket.removeFirst(range, first.key(), first.value())) {
-                return decoded;
-            }
-        }
+        AtomicReference<Map.@Nullable Entry<K, V>> last = new AtomicReference<>();
+        bucket.retry(
+                range,
+                () -> {
+                    StoredEntry first = first(range, true);
+                    // Decodes before the write, because that may fail.
+                    last.set(first == null ? null : entry(first.copy()));
+                    return first == null || bucket.removeFirst(range, first.key(), first.value());
+                });
+        return last.get();
     }
 
     /** Returns the entry that a range begins with in its direction, or null if it is empty. */

@@ -1,0 +1,53 @@
+package dev.logkv.engine.store;
+
+import dev.logkv.Expiry;
+import dev.logkv.Range;
+import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.read.ReadSet;
+import dev.logkv.engine.typed.BucketSource;
+import dev.logkv.engine.write.Precedence;
+import java.util.function.BooleanSupplier;
+
+/** A store's own bucket as the source of a map, with the engine's support for queues. */
+final class StoreSource extends BucketSource {
+
+    /** Without precedence, and in each turn: writes that began before a turn do not wait. */
+    private static final int ATTEMPTS = 2;
+
+    private final StoreBucket bucket;
+    private final Precedence precedence;
+
+    StoreSource(StoreBucket bucket, Expiry expiry, Precedence precedence) {
+        super(bucket, expiry);
+        this.bucket = bucket;
+        this.precedence = precedence;
+    }
+
+    @Override
+    public boolean removeFirst(Range range, byte[] key, byte[] value) {
+        return bucket.removeFirst(range, key, value);
+    }
+
+    /** {@inheritDoc} Takes precedence over the range's writers, which could starve it. */
+    @Override
+    public void retry(Range range, BooleanSupplier attempt) {
+        boolean isDone = succeeds(attempt);
+        while (!isDone) {
+            KeyRange keys = KeyRange.of(bucket.id(), range);
+            ReadSet reads = new ReadSet();
+            reads.add(keys.first(), keys.end());
+            try (Precedence.Turn _ = precedence.begin(reads)) {
+                isDone = succeeds(attempt);
+            }
+        }
+    }
+
+    private static boolean succeeds(BooleanSupplier attempt) {
+        for (int i = 0; i < ATTEMPTS; i++) {
+            if (attempt.getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
