@@ -61,6 +61,10 @@ final class CorruptibleStore implements AutoCloseable {
         return name.isEmpty() ? db() : db().bucket(name);
     }
 
+    void limitDisk(long bytes) {
+        fs.limit(bytes);
+    }
+
     void reopen() {
         db().close();
         store = SimulatedStore.open(fs, options, shape, ++seed, clock);

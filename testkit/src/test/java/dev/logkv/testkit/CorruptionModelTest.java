@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Mixes bit flips with writes, deletions, snapshots, compactions and restarts. Writes always
+ * Mixes bit flips with writes, loads, deletions, snapshots, compactions and restarts. Writes always
  * succeed. A read gives the model's answer, or fails within a range that the stats report.
  */
 class CorruptionModelTest {
@@ -123,8 +123,31 @@ class CorruptionModelTest {
                         model.keySet().removeIf(place -> place.bucket().equals(bucket));
                     }
                 }
+                case 15 -> load(bucket);
                 default -> write(bucket);
             }
+        }
+
+        private void load(String bucket) {
+            int from = random.nextInt(KEYS);
+            int to = random.nextInt(from, KEYS);
+            store.bucket(bucket)
+                    .load(
+                            load -> {
+                                for (int i = from; i <= to; i += random.nextInt(1, 4)) {
+                                    byte[] value = randomValue();
+                                    load.put(key(i), value);
+                                    model.put(
+                                            new Place(bucket, i),
+                                            new Value(ByteBuffer.wrap(value), Long.MAX_VALUE));
+                                }
+                            });
+        }
+
+        private byte[] randomValue() {
+            byte[] value = new byte[random.nextInt(20) == 0 ? 600 : 30];
+            random.nextBytes(value);
+            return value;
         }
 
         private void write(String bucket) {
@@ -132,8 +155,7 @@ class CorruptionModelTest {
             int width = random.nextBoolean() ? KEYS : 20;
             for (int i = random.nextInt(80); i > 0; i--) {
                 Place place = new Place(bucket, (from + random.nextInt(width)) % KEYS);
-                byte[] value = new byte[random.nextInt(20) == 0 ? 600 : 30];
-                random.nextBytes(value);
+                byte[] value = randomValue();
                 int kind = random.nextInt(10);
                 long expiry = kind == 0 ? store.clock.millis() + 1_000 : Long.MAX_VALUE;
                 model.put(place, new Value(ByteBuffer.wrap(value), expiry));

@@ -129,6 +129,29 @@ class LocalCorruptionTest {
     }
 
     @Test
+    void overwrites_nearlyFullDisk_reclaimTheQuarantinedValues() throws IOException {
+        int keys = 10 * KEYS;
+        for (int i = 0; i < keys; i++) {
+            db().put(key(i), new byte[200]);
+        }
+        db().compact();
+        for (int i = 0; i < keys; i += 100) {
+            db().put(key(i), value(i == keys / 2 ? MARK : ""));
+        }
+        db().flush();
+        corruptMark(".table");
+        db().compact();
+        store.limitDisk(db().stats().tree().bytes() * 6 / 5);
+
+        for (int i = 0; i < keys / 10; i++) {
+            db().put(key(i * 7_919 % keys), new byte[200]);
+            store.scheduler().giveTurns(1);
+        }
+
+        assertThat(db().stats().corruptFiles()).hasSize(1);
+    }
+
+    @Test
     void dropBucket_blockSpanningBuckets_clearsItAndKeepsTheOthers() throws IOException {
         fill(10, "kept");
         db().bucket("before").put(key(0), new byte[300]);

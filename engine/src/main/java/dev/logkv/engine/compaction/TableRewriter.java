@@ -60,11 +60,15 @@ public final class TableRewriter {
         return false;
     }
 
-    /** Returns whether enough entries are dead for a rewrite to pay, judging by samples. */
-    public boolean isWasteful() {
+    /**
+     * Returns whether enough entries are dead for a rewrite to pay, judging by samples.
+     *
+     * @param isSpaceWanted whether writers lack disk space, so that any gain pays
+     */
+    public boolean isWasteful(boolean isSpaceWanted) {
         List<BucketKey> samples = table.places(SAMPLES).toList();
         long dead = samples.stream().filter(this::isDeadAt).count();
-        return dead > 0 && dead >= DEAD_MIN * samples.size();
+        return dead > 0 && (isSpaceWanted || dead >= DEAD_MIN * samples.size());
     }
 
     /** Returns whether a rewrite would leave fewer pointers into corrupt segments. */

@@ -45,6 +45,9 @@ final class Containment {
 
     private long passRequest;
 
+    /** Whether a pass is under way that began while writers lacked disk space. */
+    private boolean isPassForSpace;
+
     private CorruptFiles.Known known = CorruptFiles.Known.NONE;
 
     Containment(Upkeep upkeep) {
@@ -174,7 +177,10 @@ final class Containment {
      */
     @Nullable Outcome trim(StepContext context, long request) throws IOException {
         Version version = context.version();
-        if (request > passRequest || (request == 0 && version.log().number() != passLog)) {
+        boolean isSpaceWanted = upkeep.spaceWait().wantedBytes() > 0;
+        boolean isDue = version.log().number() != passLog || (isSpaceWanted && !isPassForSpace);
+        if (request > passRequest || (request == 0 && isDue)) {
+            isPassForSpace = isSpaceWanted;
             passRequest = Math.max(passRequest, request);
             passLog = version.log().number();
             untrimmed.clear();
@@ -184,12 +190,18 @@ final class Containment {
             for (TableMeta meta : run.tables()) {
                 if (untrimmed.remove(meta.number()) && !known.tables().containsKey(meta.number())) {
                     TableRewriter rewriter = new TableRewriter(context, run, meta);
-                    if (request > 0 ? rewriter.hasDeadEntry() : rewriter.isWasteful()) {
-                        return rewriter.rewrite();
+                    boolean pays =
+                            request > 0
+                                    ? rewriter.hasDeadEntry()
+                                    : rewriter.isWasteful(isSpaceWanted);
+                    Outcome outcome = pays ? rewriter.rewrite() : null;
+                    if (outcome != null) {
+                        return outcome;
                     }
                 }
             }
         }
+        isPassForSpace = false;
         return null;
     }
 
