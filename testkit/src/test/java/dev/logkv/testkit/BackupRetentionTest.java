@@ -185,6 +185,23 @@ class BackupRetentionTest {
     }
 
     @Test
+    void prune_afterOneOfTheCheckpointsBecameStaging_keepsTheSourcesBackups() {
+        try (LogKV store = site.open(STORE)) {
+            for (Path checkpoint : List.of(Path.of("/night"), COPY)) {
+                site.put(store, "production");
+                store.checkpoint(checkpoint);
+                site.create(checkpoint);
+            }
+        }
+        for (int night = 0; night < 3; night++) {
+            site.put(COPY, "staging");
+            site.create(COPY);
+            site.backups.prune(2);
+        }
+        assertThat(site.numbers()).containsExactly(1L, 2L, 4L, 5L);
+    }
+
+    @Test
     void create_ofAMovedStore_continuesItsBackups() throws IOException {
         begin();
         site.fs.renameDirectory(STORE, COPY);

@@ -50,7 +50,10 @@ final class Admission {
         if (places.isAdopting()) {
             return admitted(contents.nextNumber(), true, contents.backups());
         }
-        List<Series> all = Series.all(contents.backups()).reversed();
+        List<Series> all =
+                Series.all(contents.backups()).reversed().stream()
+                        .filter(series -> !hasLeft(series))
+                        .toList();
         Series own = ownSeries(all);
         if (own != null) {
             return admitted(own.first(), own.newest().lineage().isAdopting(), own.backups());
@@ -107,9 +110,24 @@ final class Admission {
         StoredBackup last = series.newest();
         return series.location().host().equals(location.host())
                 && last.sequence() < state.nextSequence()
-                && StoreIds.isUnchangedCheckpoint(last.version().branch(), last.sequence() + 1)
+                && isUnchangedCheckpoint(last)
                 && StoreIds.isUnchangedCheckpoint(state.branch(), state.nextSequence())
                 && StoreIds.haveSameSource(last.version().branch(), state.branch());
+    }
+
+    /** One of a series of checkpoints becomes a store of its own with its first write. */
+    private boolean hasLeft(Series series) {
+        StoredBackup last = series.newest();
+        return last.isOf(state)
+                && isUnchangedCheckpoint(last)
+                && last.sequence() + 1 < state.nextSequence()
+                && series.backups().stream()
+                        .anyMatch(other -> !other.isOf(state) && isUnchangedCheckpoint(other))
+                && series.first() != last.number();
+    }
+
+    private static boolean isUnchangedCheckpoint(StoredBackup backup) {
+        return StoreIds.isUnchangedCheckpoint(backup.version().branch(), backup.sequence() + 1);
     }
 
     private void checkNoCopyOf(Location original) {
