@@ -52,6 +52,9 @@ public sealed interface Event {
 
         @Override
         public String message() {
+            if (retryMillis == 0 && cause instanceof LogKVException.Corruption) {
+                return LogKVException.words(cause);
+            }
             return "background task '%s' failed (%s in a row) and %s: %s"
                     .formatted(
                             task,

@@ -104,7 +104,7 @@ public interface Transaction extends Batch, AutoCloseable {
      * up to then; {@link #scan(Bucket, Range)} is faster over long ranges. {@code put} and {@code
      * remove} read the old value and {@code size()} reads the whole range, so they can conflict.
      * While a function passed to {@code compute} or {@code merge} runs, other threads that use this
-     * transaction wait.
+     * transaction wait, so the function must not wait for them.
      */
     default <K, V> ConcurrentNavigableMap<K, V> asMap(
             Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
