@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
 
 /**
  * The timeout of every test in every module. When no test has started or finished for too long, it
@@ -36,11 +37,23 @@ public final class Watchdog implements TestExecutionListener {
         }
     }
 
-    /** Static, because one JVM may create a launcher, and so a listener, for each test class. */
-    private static volatile Activity current = new Activity("before any test", System.nanoTime());
+    /**
+     * Null outside a test plan. Maven's own JVM creates listeners too, but only discovers tests.
+     */
+    private volatile Activity current;
 
-    static {
-        Thread.ofPlatform().name("test-watchdog").daemon().start(Watchdog::watch);
+    private Thread watcher;
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan plan) {
+        current = new Activity("before the first test", System.nanoTime());
+        watcher = Thread.ofPlatform().name("test-watchdog").daemon().start(this::watch);
+    }
+
+    @Override
+    public void testPlanExecutionFinished(TestPlan plan) {
+        current = null;
+        watcher.interrupt();
     }
 
     @Override
@@ -53,11 +66,16 @@ public final class Watchdog implements TestExecutionListener {
         current = new Activity("after " + test.getUniqueId(), System.nanoTime());
     }
 
-    private static void watch() {
-        Activity seen;
-        while ((seen = current).nanosLeft() > 0) {
+    private void watch() {
+        for (Activity seen; (seen = current) != null && !Thread.interrupted(); ) {
+            if (seen.nanosLeft() <= 0) {
+                halt(seen);
+            }
             LockSupport.parkNanos(seen.nanosLeft());
         }
+    }
+
+    private static void halt(Activity seen) {
         // Not System.err, which may be redirected, or locked by the thread that hangs.
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
         try {

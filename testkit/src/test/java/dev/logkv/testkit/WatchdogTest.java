@@ -27,7 +27,7 @@ class WatchdogTest {
 
     static final class Hanging {
         public static void main(String[] args) {
-            new Watchdog();
+            new Watchdog().testPlanExecutionStarted(null);
             new Semaphore(0).acquireUninterruptibly();
         }
     }
