@@ -21,8 +21,8 @@ import picocli.CommandLine.ParentCommand;
                     + " more. This rewrites much of the store. The store merges by itself, so run"
                     + " this only when it has little else to do. You can interrupt it at any time:"
                     + " what was merged stays merged.",
-            "If a corrupt file remains, everything else is compacted, the key ranges to delete are"
-                    + " printed, and the exit code is 3.",
+            "Files that are not rewritten are verified. If a corrupt file remains, everything else"
+                    + " is compacted, the key ranges to delete are printed, and the exit code is 3.",
             "In the shell, Ctrl-C only ends the waiting. The merge goes on in the background."
         },
         footer = {"", "Examples:", "  logkv compact data"})

@@ -61,7 +61,9 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                                 file ->
                                         "%s; 'logkv dump %s' prints the file, 'logkv verify' finds"
                                                         .formatted(damage.getMessage(), file)
-                                                + " all damage, 'logkv repair' copies the undamaged"
+                                                + " all damage, 'logkv compact' lists the key ranges"
+                                                + " to delete if the store still opens,"
+                                                + " 'logkv repair' copies the undamaged"
                                                 + " data into a new store")
                         .orElse(damage.getMessage()),
                 ExitCodes.DAMAGE);

@@ -234,6 +234,25 @@ class LocalCorruptionTest {
         assertThat(store.unsoundFiles()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void compact_corruptFileThatNeedsNoMerge_listsItsRange(boolean isLargeValue)
+            throws IOException {
+        fill(1, "old");
+        db().put(key(1), value(MARK));
+        db().compact();
+        String file = isLargeValue ? corruptLargeValue() : corruptMark(".table");
+
+        db().compact();
+
+        assertThat(db().stats().corruptFiles())
+                .extracting(Stats.CorruptFile::file)
+                .containsExactly(file);
+        db().deleteRange(store.lostRanges().getFirst().range());
+        db().compact();
+        assertThat(store.unsoundFiles()).isEmpty();
+    }
+
     @Test
     void open_corruptFileReplacedByAnIntactCopy_endsTheQuarantine() throws IOException {
         String file = corruptTableOverAllKeys();

@@ -49,6 +49,7 @@ public final class CompactionTask implements Task {
     private final LongUnaryOperator atRest;
     private final BooleanSupplier flushForSpace;
     private final Containment containment;
+    private final Scrub scrub;
 
     /** Those who wait until all is merged that was there, by the numbers of their requests. */
     private final Waiters waiters = new Waiters();
@@ -102,6 +103,7 @@ public final class CompactionTask implements Task {
         this.secondMillis = changedMillis;
         this.secondBytes = appendedBytes.getAsLong();
         this.containment = new Containment(upkeep);
+        this.scrub = new Scrub(upkeep.tables());
         upkeep.health().onCorruption(this::suspect);
     }
 
@@ -164,6 +166,7 @@ public final class CompactionTask implements Task {
         if (backlog == null && asked > backlogRequest) {
             backlog = Backlog.of(version);
             backlogRequest = asked;
+            scrub.begin(version);
         }
         long wanted = upkeep.spaceWait().wantedBytes();
         Moment moment =
@@ -223,15 +226,17 @@ public final class CompactionTask implements Task {
         Picker picker = context.tools().picker();
         Plan plan = picker.pick(version, moment);
         boolean nothing = plan instanceof Plan.Nothing;
+        boolean stuck = nothing || plan instanceof Plan.AwaitSpace;
         if (backlog != null && (nothing || picker.isSettled(version, moment))) {
-            if (install(containment.trim(context, backlogRequest))
-                    || containment.checkSegment(context.version())) {
+            if (install(containment.trim(context, backlogRequest))) {
                 return AT_ONCE;
+            }
+            if (scrub.step()) {
+                return stuck ? AT_ONCE : execute(plan, context); // new writes still need merges
             }
             backlog = null;
             waiters.reached(number -> number <= backlogRequest);
         }
-        boolean stuck = nothing || plan instanceof Plan.AwaitSpace;
         if ((nothing && asked > backlogRequest)
                 || (stuck && install(containment.trim(context, 0)))) {
             return AT_ONCE;

@@ -10,14 +10,11 @@ import dev.logkv.engine.compaction.TableRewriter;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.version.Run;
-import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +30,6 @@ final class Containment {
     private final Upkeep upkeep;
     private final CorruptFiles files;
     private final Set<String> announced = new HashSet<>();
-
-    /** The unchecked segments from before the store was opened, with their live values then. */
-    private final Map<Long, Long> uncheckedSegments = new HashMap<>();
 
     /** The quarantined tables that the current pass has yet to check for dead entries. */
     private final Set<Long> untrimmed = new HashSet<>();
@@ -53,9 +47,6 @@ final class Containment {
     Containment(Upkeep upkeep) {
         this.upkeep = upkeep;
         this.files = upkeep.tables().corruptFiles();
-        for (SegmentMeta segment : upkeep.tables().version().segments()) {
-            uncheckedSegments.put(segment.id(), segment.liveCount());
-        }
     }
 
     /** Examines what was reported since the last step; returns the corrupt files of a version. */
@@ -203,25 +194,6 @@ final class Containment {
         }
         isPassForSpace = false;
         return null;
-    }
-
-    /**
-     * Checks one segment in which values have died since the store was opened; returns false if
-     * there is none left. No read or compaction would find a corrupt value that was deleted, but
-     * verification and backups would keep failing.
-     */
-    boolean checkSegment(Version version) throws IOException {
-        for (SegmentMeta segment : version.segments()) {
-            if (segment.liveCount() < uncheckedSegments.getOrDefault(segment.id(), 0L)) {
-                uncheckedSegments.remove(segment.id());
-                LogKVException.Corruption cause = upkeep.tables().segment(segment.id()).inspect();
-                if (cause != null) {
-                    files.suspect(cause);
-                }
-                return true;
-            }
-        }
-        return false;
     }
 
     private static Stream<TableMeta> quarantined(Version version) {
