@@ -23,7 +23,10 @@ import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.ReadableDirectory;
+import dev.logkv.engine.log.Hold;
+import dev.logkv.engine.log.Holds;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.LostFeeds;
 import dev.logkv.engine.log.SegmentFactory;
 import dev.logkv.engine.log.StoredLog;
@@ -151,7 +154,6 @@ final class StoreRepair {
         } catch (InternalError e) {
             throw new IOException("cannot read the store that is to be repaired", e);
         }
-        files.holds().forEach(name -> report.note(name + " holds the old log, and is left out"));
         if (!LostFeeds.namesIn(source).isEmpty()) {
             report.note("named feeds cannot resume in the repaired store, and are marked as lost");
         }
@@ -259,8 +261,35 @@ final class StoreRepair {
         tables.sort(Comparator.comparing(TableMeta::first));
         SegmentFactory.writeFirst(target, settings.storeId(), nowMillis);
         LostFeeds.mark(target, settings.storeId(), LostFeeds.namesIn(source), nowMillis);
+        renewBackupHolds();
         target.sync();
         Manifest.create(target, settings.storeId(), settings.hashSeed(), version(tables)).close();
+    }
+
+    /** Has the new store keep its log for the same repositories, within the same limits. */
+    private void renewBackupHolds() throws IOException {
+        Holds holds = new Holds(source);
+        for (String name : holds.names()) {
+            Hold old = name.startsWith(Hold.BACKUP_PREFIX) ? readHold(holds, name) : null;
+            if (old != null) {
+                LogPosition start = LogPosition.at(Version.EMPTY.log());
+                Hold hold =
+                        Hold.create(
+                                name, settings.storeId(), Version.EMPTY.branch(), start, nowMillis);
+                new Holds(target).put(hold.withLimits(old.bytesMax(), old.ageMillisMax()));
+            }
+        }
+    }
+
+    private @Nullable Hold readHold(Holds holds, String name) {
+        try {
+            return holds.read(name);
+        } catch (IOException | LogKVException unreadable) {
+            report.note(
+                    "the hold '%s' is unreadable: set --keep-log (Backup.keepLog) again"
+                            .formatted(name));
+            return null;
+        }
     }
 
     private Version version(List<TableMeta> tables) {

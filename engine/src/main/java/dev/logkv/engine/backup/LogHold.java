@@ -37,11 +37,11 @@ final class LogHold {
     }
 
     private static String name(String repository) {
-        String readable = "backup " + repository;
+        String readable = Hold.BACKUP_PREFIX + repository;
         byte[] bytes = readable.getBytes(StandardCharsets.UTF_8);
         return bytes.length <= NAME_BYTES_MAX
                 ? readable
-                : "backup " + UUID.nameUUIDFromBytes(bytes);
+                : Hold.BACKUP_PREFIX + UUID.nameUUIDFromBytes(bytes);
     }
 
     private boolean isThere() throws IOException {

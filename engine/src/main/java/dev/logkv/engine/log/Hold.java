@@ -25,6 +25,9 @@ public record Hold(
         long createdMillis,
         long movedMillis) {
 
+    /** Starts the name of a backup repository's hold. On disk: never change. */
+    public static final String BACKUP_PREFIX = "backup ";
+
     /** In place of a branch that is not known. */
     public static final UUID NO_BRANCH = new UUID(0, 0);
 
