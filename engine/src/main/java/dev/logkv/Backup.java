@@ -104,7 +104,8 @@ public final class Backup {
      *
      * <p>The store keeps the log for seven days at most, and less if the device is full. Each
      * backup frees what it has copied. After a {@linkplain Bucket#load bulk load} it makes two: the
-     * other one leads up to the load. Moments between the load and the backup may be missing.
+     * other one leads up to the load. Moments between the load and the backup may be missing. A
+     * restored or repaired store keeps this setting.
      *
      * @param store directory of the store, which may be open
      * @param bytes how much the store keeps at most; 0 to keep nothing any more
@@ -117,6 +118,9 @@ public final class Backup {
      * Makes a backup now and after each interval, and adds what is written to the store in between
      * about once a second. Has the store keep its log, see {@link #keepLog}. Returns when it is
      * told to.
+     *
+     * <p>Copying the log pauses while a scheduled backup copies new files, and for the whole of the
+     * first backup and of one that a bulk load forces. It catches up afterwards.
      *
      * @param store directory of the store, which may be open
      * @param every time from one backup to the next

@@ -6,9 +6,11 @@ import static dev.logkv.testkit.BackupSite.COPY;
 import static dev.logkv.testkit.BackupSite.KEY;
 import static dev.logkv.testkit.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.Moment;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,83 @@ class BackupFollowTest {
                     return round < 2;
                 });
         assertThat(site.newestText()).isEqualTo("new");
+    }
+
+    @Test
+    void follow_whileAScheduledBackupComparesFiles_keepsCopyingTheLog() {
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "in a table");
+            store.compact();
+            site.backups.follow(
+                    STORE,
+                    Duration.ofMinutes(1),
+                    9,
+                    made -> {
+                        site.put(store, "due");
+                        return made.number() == 1;
+                    },
+                    (_, _) -> site.shiftClock(1_000));
+        }
+        assertThat(site.textOf(1)).isEqualTo("due");
+        assertThat(site.textOf(2)).isEqualTo("due");
+    }
+
+    @Test
+    void follow_corruptTableInTheRepository_isHealedByTheScheduledBackup() {
+        followAndCorruptTables(BackupHome.BACKUPS);
+        assertThat(site.textOf(1)).isEqualTo("in a table");
+    }
+
+    @Test
+    void follow_corruptTableInTheStore_failsTheScheduledBackup() {
+        assertThatThrownBy(() -> followAndCorruptTables(STORE))
+                .isInstanceOf(LogKVException.Corruption.class);
+        assertThat(site.newestText()).isEqualTo("in a table");
+    }
+
+    @Test
+    void keepLog_afterARepair_stillCoversTheTimeBetweenBackups() {
+        site.put(STORE, "one");
+        site.backups.keepLog(STORE, 1 << 30);
+        SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+        site.create(STORE);
+        long between = site.put(STORE, "between");
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "later");
+            store.compact();
+        }
+        site.create(STORE);
+        assertThat(site.textAt(between)).isEqualTo("between");
+    }
+
+    private void followAndCorruptTables(Path path) {
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "in a table");
+            store.compact();
+        }
+        site.follow(
+                9,
+                round -> {
+                    if (round == 0) {
+                        corruptTables(path);
+                        site.clock.advance(60 * BackupSite.MINUTE);
+                    }
+                    return round == 0;
+                });
+    }
+
+    private void corruptTables(Path path) {
+        try (Directory directory = site.fs.openDirectory(path)) {
+            for (String name : directory.list()) {
+                if (name.endsWith(".table")) {
+                    try (StoreFile file = directory.open(name)) {
+                        file.write(file.size() / 2, MemorySegment.ofArray(new byte[] {1, 2, 3}));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void overwriteLog() {

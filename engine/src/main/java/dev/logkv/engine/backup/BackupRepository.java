@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -143,7 +144,7 @@ public final class BackupRepository {
             throws IOException {
         long madeMillis = clock.millis();
         BackupWriter.Written written =
-                BackupWriter.backUp(places, store, directory, madeMillis, false, listener);
+                BackupWriter.backUp(places, store, directory, madeMillis, false, Map::of, listener);
         StoredBackup made = written.backup();
         Sweep.unneeded(directory);
         release(places.hold(store), made, madeMillis);

@@ -20,6 +20,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Writes one backup: first what the repository does not have yet, then the file that makes a backup
@@ -32,6 +34,7 @@ final class BackupWriter {
     private final StoredState state;
     private final FileIntake files;
     private final LogIntake logs;
+    private final Passage passage;
 
     /**
      * A backup that was written.
@@ -44,6 +47,7 @@ final class BackupWriter {
             Directory repository, Contents contents, StoredState state, Passage passage) {
         this.contents = contents;
         this.state = state;
+        this.passage = passage;
         this.files = new FileIntake(repository, state.storeId(), contents, passage);
         this.logs = new LogIntake(repository, state.storeId(), contents, passage);
     }
@@ -53,6 +57,8 @@ final class BackupWriter {
      * but not on a full disk: others need the space, perhaps the store itself.
      *
      * @param isExtra see {@link StoredBackup#isExtra}
+     * @param verified called once the state is open; returns the files that were {@linkplain
+     *     SharedFiles compared} for this backup already
      * @throws IllegalArgumentException if the store is not {@linkplain Admission admitted}
      */
     static Written backUp(
@@ -61,6 +67,7 @@ final class BackupWriter {
             Directory repository,
             long nowMillis,
             boolean isExtra,
+            Supplier<Map<String, StoredFile>> verified,
             ProgressListener listener)
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
@@ -86,7 +93,7 @@ final class BackupWriter {
                             nowMillis,
                             places.hold(store).bytes(),
                             state.version(),
-                            writer.takeFiles(),
+                            writer.takeFiles(verified.get()),
                             writer.takeLog(),
                             admitted.lineage(),
                             isExtra,
@@ -120,18 +127,25 @@ final class BackupWriter {
         return bytes;
     }
 
-    private List<StoredFile> takeFiles() throws IOException {
+    private List<StoredFile> takeFiles(Map<String, StoredFile> verified) throws IOException {
         List<StoredFile> taken = new ArrayList<>();
         for (Run run : state.version().runs()) {
             for (TableMeta table : run.tables()) {
                 StoreFile file = state.file(TableFiles.name(table.number()));
-                taken.add(files.table(file, table.number()));
+                StoredFile known = verified.get(file.name());
+                taken.add(known == null ? files.table(file, table.number()) : share(known));
             }
         }
         for (SegmentMeta segment : state.version().segments()) {
-            taken.add(take(segment));
+            StoredFile known = verified.get(SegmentFiles.name(segment.id()));
+            taken.add(known == null ? take(segment) : share(known));
         }
         return taken;
+    }
+
+    private StoredFile share(StoredFile verified) {
+        passage.skip(verified.bytes());
+        return verified;
     }
 
     private List<StoredPart> takeLog() throws IOException {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * threads only, one at a time; has the repository locked until it is closed.
  */
 final class Following implements AutoCloseable {
+
+    /** How often the log is copied while files are compared, in milliseconds. */
+    private static final long COPY_MILLIS = 1_000;
 
     private final Places places;
     private final InstantSource clock;
@@ -36,6 +40,12 @@ final class Following implements AutoCloseable {
 
     /** The segment that the hold was moved to. */
     private long heldSegment;
+
+    /** When the log was last copied during a comparison. */
+    private long copiedMillis;
+
+    /** Whether the tail has failed: the next backup cannot rely on it. */
+    private boolean isTailLost;
 
     private Following(
             Places places,
@@ -82,18 +92,22 @@ final class Following implements AutoCloseable {
         if (made == null) {
             made = next(now, listener);
         }
+        advanceTo(made, now);
+        return created(made);
+    }
+
+    private void advanceTo(StoredBackup made, long now) throws IOException {
         if (made.end().segment() != heldSegment) {
             hold.release(made, now);
             heldSegment = made.end().segment();
         }
         backup = made;
-        return created(made);
     }
 
     /** Returns the present backup with what is new, or null if there is none that can grow. */
     private @Nullable StoredBackup grown(long now) throws IOException {
         LogTail present = tail;
-        if (present == null) {
+        if (present == null || isTailLost) {
             return null;
         }
         long before = present.newBytes();
@@ -102,20 +116,29 @@ final class Following implements AutoCloseable {
             newBytes += present.newBytes() - before;
             return longer;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
+            isTailLost = true;
             return null; // another backup finds out whether there is more to it than a gap
         }
     }
 
     private StoredBackup next(long now, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
-        closeTail();
+        Map<String, StoredFile> verified = verifyFiles(now, listener);
         if (hold.bytes() == 0) { // the store was replaced by a copy, which has no holds
             checkStore(now); // or by another one, which is to stay as it is
             hold.begin(Hold.BYTES_MAX, now);
         }
         boolean isExtra = now < dueMillis;
         BackupWriter.Written written =
-                BackupWriter.backUp(places, store, repository, now, isExtra, listener);
+                BackupWriter.backUp(
+                        places,
+                        store,
+                        repository,
+                        clock.millis(),
+                        isExtra,
+                        () -> isSameStore() ? verified : Map.of(),
+                        listener);
+        closeTail();
         newBytes = written.newBytes();
         sharedBytes = written.backup().namedBytes() - newBytes;
         duration = Duration.ofNanos(System.nanoTime() - began);
@@ -127,6 +150,43 @@ final class Following implements AutoCloseable {
         }
         tail = LogTail.open(places.fileSystem(), store, repository, made);
         return made;
+    }
+
+    /** Compares the shared files, which reads the whole store, and keeps copying the log. */
+    private Map<String, StoredFile> verifyFiles(long now, ProgressListener listener) {
+        LogTail present = tail;
+        if (present == null || isTailLost) {
+            return Map.of();
+        }
+        copiedMillis = now;
+        try {
+            return present.verifyFiles(
+                    (done, total) -> {
+                        listener.progress(done, total);
+                        copyIfDue();
+                    });
+        } catch (IOException | LogKVException.Corruption unreadable) {
+            return Map.of(); // the backup reads the files again, and reports what is wrong
+        }
+    }
+
+    private void copyIfDue() {
+        long now = clock.millis();
+        if (Math.abs(now - copiedMillis) >= COPY_MILLIS) {
+            try {
+                StoredBackup longer = grown(now);
+                if (longer != null) {
+                    advanceTo(longer, now);
+                }
+            } catch (IOException holdNotMoved) {
+                // The end of the round moves the hold, or fails.
+            }
+            copiedMillis = clock.millis();
+        }
+    }
+
+    private boolean isSameStore() {
+        return tail != null && !isTailLost && tail.isStoreAt(places.fileSystem(), store);
     }
 
     private void checkStore(long now) throws IOException {
@@ -148,6 +208,7 @@ final class Following implements AutoCloseable {
     private void closeTail() throws IOException {
         LogTail open = tail;
         tail = null;
+        isTailLost = false;
         if (open != null) {
             open.close();
         }

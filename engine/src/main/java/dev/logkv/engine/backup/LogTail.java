@@ -1,5 +1,7 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.fs.Cleanup;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,11 +129,25 @@ final class LogTail implements AutoCloseable {
         }
     }
 
+    /** See {@link SharedFiles#verify}. The listener may call {@link #copy}. */
+    Map<String, StoredFile> verifyFiles(ProgressListener listener) throws IOException {
+        return SharedFiles.verify(store, repository, backup.files(), listener);
+    }
+
+    /** Returns whether a path still has the store whose log this has copied. */
+    boolean isStoreAt(FileSystem fileSystem, Path path) {
+        try {
+            refresh();
+            checkNotReplaced();
+            return store.path().equals(fileSystem.realPath(path));
+        } catch (IOException | LogKVException.Corruption | LogKVException.Io replaced) {
+            return false;
+        }
+    }
+
     /** Reads what is durable by now; returns whether there was anything. */
     private boolean readOn(long nowMillis) throws IOException {
-        if (batches.refresh()) {
-            checkNotReplaced();
-        }
+        refresh();
         batches.syncAbandonedTail(store, nowMillis);
         long before = batches.position().nextSequence();
         while (batches.next()) {
@@ -139,6 +156,12 @@ final class LogTail implements AutoCloseable {
             lastMillis = batches.timeMillis();
         }
         return batches.position().nextSequence() > before;
+    }
+
+    private void refresh() throws IOException {
+        if (batches.refresh()) {
+            checkNotReplaced();
+        }
     }
 
     /** Records the time even if nothing was written: a restore to that time has to know it. */

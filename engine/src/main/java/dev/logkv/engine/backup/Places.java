@@ -103,7 +103,8 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
         } catch (LogKVException.Locked other) {
             Cleanup.after(other, directory::close);
             throw new LogKVException.Locked(
-                    "another call is making or deleting backups in %s; wait for it".formatted(path),
+                    "another call is making or deleting backups in %s; wait for it, or stop it if it follows a store"
+                            .formatted(path),
                     other);
         } catch (Throwable failure) {
             Cleanup.after(failure, directory::close);
