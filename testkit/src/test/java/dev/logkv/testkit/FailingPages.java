@@ -89,6 +89,9 @@ final class FailingPages {
                     store.flush();
                 }
             }
+        }
+        // Reopened, because pages that are prefaulted after writes would extend a truncated log.
+        try (LogKV store = LogKV.open(directory, options)) {
             readAll(store, first ? WARM_UP_READS : READS);
             for (String kind : List.of(".log", ".table", ".values", ".table")) {
                 withoutEnd(directory, kind, () -> readAll(store, READS));
@@ -113,6 +116,7 @@ final class FailingPages {
                         CompletableFuture.anyOf(merged, taskFailed).join();
                     });
             merged.join();
+            store.compact();
         }
         if (!LogKV.verify(directory).isSound()) {
             out.println("WRONG " + LogKV.verify(directory).problems());
@@ -123,9 +127,29 @@ final class FailingPages {
                 check("reopened", key, store.get(key(key)));
             }
             readAll(store, READS);
+            verifyUnreadable(store, directory);
         }
         if (!before.equals(failed)) {
             out.println("WRONG: reads fail although the device is well");
+        }
+    }
+
+    /** A compaction with nothing to rewrite must fail its caller, and leave the store writable. */
+    private void verifyUnreadable(LogKV store, Path directory) throws IOException {
+        taskFailed = new CompletableFuture<>();
+        withoutEnd(
+                directory,
+                ".table",
+                () -> {
+                    try {
+                        store.compact();
+                        out.println("WRONG: compact verifies an unreadable table");
+                    } catch (LogKVException.Io expected) {
+                        store.put(key(0), value(0));
+                    }
+                });
+        if (taskFailed.isDone() || !store.stats().corruptFiles().isEmpty()) {
+            out.println("WRONG: an unreadable table affects " + store.stats());
         }
     }
 
@@ -151,12 +175,15 @@ final class FailingPages {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long size = channel.size();
-            long from = random.nextLong(size / PAGE_BYTES + 1) * PAGE_BYTES;
+            long from = random.nextLong((size - 1) / PAGE_BYTES + 1) * PAGE_BYTES;
             ByteBuffer end = ByteBuffer.allocate((int) (size - from));
             while (end.hasRemaining() && channel.read(end, from + end.position()) > 0) {}
             channel.truncate(from);
             try {
                 action.run();
+                if (channel.size() != from) {
+                    out.println("WRONG: a write has turned the unreadable pages into zeros");
+                }
             } finally {
                 end.flip();
                 while (end.hasRemaining()) {

@@ -75,6 +75,11 @@ public final class MappedReads {
         }
     }
 
+    /** Returns whether an unreadable page caused a failure, or may have. Takes a pending fault. */
+    public static boolean isFault(Throwable failure) {
+        return takeFault() != null || failure instanceof InternalError;
+    }
+
     /**
      * Returns what a function reads from a mapping.
      *

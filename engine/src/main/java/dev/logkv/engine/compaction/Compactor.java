@@ -201,8 +201,7 @@ public final class Compactor {
                     into,
                     progress);
         } catch (RuntimeException | InternalError failure) {
-            InternalError fault = MappedReads.takeFault();
-            if (fault != null || failure instanceof InternalError) {
+            if (MappedReads.isFault(failure)) {
                 throw new IOException(
                         "cannot read one of the tables %s, or a value of theirs".formatted(inputs),
                         failure);

@@ -75,8 +75,7 @@ public final class Flusher {
         try {
             return write(source, version, retention, anchor, nowMillis, progress);
         } catch (RuntimeException | InternalError failure) {
-            InternalError fault = MappedReads.takeFault();
-            if (fault != null || failure instanceof InternalError) {
+            if (MappedReads.isFault(failure)) {
                 throw new IOException(
                         "cannot read " + SegmentFiles.name(source.segment()) + " to flush it",
                         failure);

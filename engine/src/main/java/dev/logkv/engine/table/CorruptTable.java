@@ -50,7 +50,7 @@ public final class CorruptTable {
      */
     public static @Nullable CorruptTable examine(Table table) {
         try {
-            table.unverified().checkSums();
+            table.checkSumsAgain();
             return null;
         } catch (LogKVException.Corruption cause) {
             return MappedReads.settled(() -> new CorruptTable(table, cause));

@@ -366,6 +366,11 @@ public final class Table {
                 });
     }
 
+    /** Does the same, also for the parts that were verified before. */
+    public void checkSumsAgain() {
+        new Table(this).checkSums();
+    }
+
     /**
      * How many entries could be read.
      *
@@ -417,11 +422,6 @@ public final class Table {
     /** Returns the keys of the block that a cursor of this table is in, or has failed to enter. */
     public KeySpan spanAt(TableCursor cursor) {
         return spanOfBlocks(cursor.index(), cursor.block(), cursor.block());
-    }
-
-    /** Returns another reader of the same mapping that has verified and trusts nothing. */
-    Table unverified() {
-        return new Table(this);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Backlog;
 import dev.logkv.engine.compaction.HiddenTables;
 import dev.logkv.engine.compaction.Moment;
@@ -142,6 +143,17 @@ public final class CompactionTask implements Task {
             return Scheduler.UNTIL_WOKEN;
         }
         try {
+            return stepOrContain();
+        } catch (RuntimeException | InternalError failure) {
+            if (MappedReads.isFault(failure)) {
+                throw new IOException("cannot read a table or a large value", failure);
+            }
+            throw failure;
+        }
+    }
+
+    private long stepOrContain() throws IOException {
+        try {
             return step();
         } catch (LogKVException.Corruption cause) {
             if (containment.contain(cause)) {
@@ -235,7 +247,7 @@ public final class CompactionTask implements Task {
                 return stuck ? AT_ONCE : execute(plan, context); // new writes still need merges
             }
             backlog = null;
-            waiters.reached(number -> number <= backlogRequest);
+            waiters.finish(number -> number <= backlogRequest, scrub.failure());
         }
         if ((nothing && asked > backlogRequest)
                 || (stuck && install(containment.trim(context, 0)))) {

@@ -1,22 +1,27 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.table.CorruptTable;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the checksums of the files that a requested compaction has not rewritten. Corruption in
- * cold or deleted data fails every backup, but no read or merge would find it. For the compaction
- * task only.
+ * cold or deleted data fails every backup, but no read or compaction would find it. An unreadable
+ * file fails the request, not the compaction task, whose retries would make the store read-only.
+ * For that task only.
  */
 final class Scrub {
 
     private final TableSet files;
     private final Queue<Long> tables = new ArrayDeque<>();
     private final Queue<Long> segments = new ArrayDeque<>();
+    private LogKVException.@Nullable Io failure;
 
     Scrub(TableSet files) {
         this.files = files;
@@ -24,6 +29,7 @@ final class Scrub {
 
     /** Starts over with the files of a version. */
     void begin(Version version) {
+        failure = null;
         tables.clear();
         segments.clear();
         version.runs().forEach(run -> run.tables().forEach(table -> tables.add(table.number())));
@@ -31,27 +37,51 @@ final class Scrub {
     }
 
     /** Verifies one file that is still in the store; returns false if there is none left. */
-    boolean step() throws IOException {
+    boolean step() {
         while (!tables.isEmpty()) {
             long number = tables.remove();
             if (files.lists(number)) {
-                CorruptTable corrupt = CorruptTable.examine(files.table(number));
-                if (corrupt != null) {
-                    files.corruptFiles().suspect(corrupt.cause());
-                }
+                verify(TableFiles.name(number), () -> files.table(number).checkSumsAgain());
                 return true;
             }
         }
         while (!segments.isEmpty()) {
             long id = segments.remove();
             if (files.listsSegment(id)) {
-                LogKVException.Corruption cause = files.segment(id).inspect();
-                if (cause != null) {
-                    files.corruptFiles().suspect(cause);
-                }
+                verify(SegmentFiles.name(id), () -> checkSegment(id));
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns the error for the last file that could not be read, or null if all could. */
+    LogKVException.@Nullable Io failure() {
+        return failure;
+    }
+
+    private void checkSegment(long id) throws IOException {
+        LogKVException.Corruption cause = files.segment(id).inspect();
+        if (cause != null) {
+            throw cause;
+        }
+    }
+
+    private void verify(String file, Check check) {
+        try {
+            try {
+                check.run();
+            } finally {
+                MappedReads.settle(); // an unreadable page is not corruption
+            }
+        } catch (LogKVException.Corruption cause) {
+            files.corruptFiles().suspect(cause);
+        } catch (IOException | InternalError unreadable) {
+            failure = new LogKVException.Io("cannot read " + file + " to verify it", unreadable);
+        }
+    }
+
+    private interface Check {
+        void run() throws IOException;
     }
 }

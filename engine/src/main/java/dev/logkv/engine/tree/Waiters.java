@@ -31,9 +31,18 @@ final class Waiters {
         take(isReached).forEach(waiter -> waiter.future().complete(null));
     }
 
+    /** Releases those whose number is reached, with a failure unless that is null. */
+    void finish(LongPredicate isReached, @Nullable Throwable failure) {
+        if (failure == null) {
+            reached(isReached);
+        } else {
+            take(isReached).forEach(waiter -> waiter.future().completeExceptionally(failure));
+        }
+    }
+
     /** Tells all who wait that it failed; those who come later are not affected. */
     void fail(Throwable reason) {
-        take(_ -> true).forEach(waiter -> waiter.future().completeExceptionally(reason));
+        finish(_ -> true, reason);
     }
 
     /** Fails whoever waits, and everybody who comes later. */
