@@ -8,6 +8,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
+import dev.logkv.Stats;
 import dev.logkv.Verification;
 import dev.logkv.engine.admin.RepairReport;
 import dev.logkv.engine.compaction.TreeShape;
@@ -54,8 +55,8 @@ final class DamagedStore {
     record Opened(int point) implements Outcome {}
 
     /**
-     * It came up at a point of the history, and some of what belongs there cannot be read; the rest
-     * can.
+     * It came up at a point of the history, and found corruption. What it could read, perhaps
+     * everything after correcting a bit, was right.
      */
     record Unreadable(LogKVException.Corruption reason, int point) implements Outcome {}
 
@@ -403,6 +404,11 @@ final class DamagedStore {
                     StoreReader.read(store.db(), history.keys());
             if (!found.equals(expected)) {
                 throw new AssertionError("came up after " + point + " writes with " + found);
+            }
+            for (Stats.CorruptFile file : store.db().stats().corruptFiles()) {
+                var reported =
+                        new LogKVException.Corruption(file.file(), file.offset(), file.problem());
+                outcome = new Unreadable(reported, point);
             }
         } catch (LogKVException.Corruption e) {
             readWhatIsLeft(store.db(), Objects.requireNonNull(expected.get("")), e.file());
