@@ -8,14 +8,22 @@ final class QuietLog implements AutoCloseable {
 
     private static final Logger ENGINE = Logger.getLogger("dev.logkv");
 
-    private final Level before = ENGINE.getLevel();
+    /** Whether this one turned the log off. Others, also on other threads, leave it as it is. */
+    private final boolean isOutermost;
 
     QuietLog() {
-        ENGINE.setLevel(Level.OFF);
+        synchronized (ENGINE) {
+            isOutermost = ENGINE.getLevel() == null;
+            ENGINE.setLevel(Level.OFF);
+        }
     }
 
     @Override
     public void close() {
-        ENGINE.setLevel(before);
+        synchronized (ENGINE) {
+            if (isOutermost) {
+                ENGINE.setLevel(null);
+            }
+        }
     }
 }
