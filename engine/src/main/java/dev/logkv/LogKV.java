@@ -455,8 +455,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * their data to be merged. The store merges by itself, so call this only when it has little
      * else to do.
      *
-     * <p>A corrupt file does not fail this call: it is left in place, and listed in {@link
-     * Stats#corruptFiles}.
+     * <p>Files that are not rewritten are verified, so this reads the whole store. A corrupt file
+     * does not fail this call: it is left in place, and listed in {@link Stats#corruptFiles}.
      *
      * @throws LogKVException if the store is read-only, the device is full, or a file cannot be
      *     read or written

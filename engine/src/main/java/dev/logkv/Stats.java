@@ -31,7 +31,7 @@ import java.util.Optional;
  * @param tasks the background tasks
  * @param readOnlyReason why the store is read-only, in words; empty if it takes writes
  * @param corruptFiles the tables and value segments in which a read or a compaction has found
- *     corruption; only {@link LogKV#verify} searches for it
+ *     corruption; {@link LogKV#compact} searches all files for it
  */
 public record Stats(
         long sequence,

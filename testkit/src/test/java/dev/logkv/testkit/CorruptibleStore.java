@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/** A simulated store whose files can be corrupted while it is closed. */
+/** A simulated store whose files can be corrupted. */
 final class CorruptibleStore implements AutoCloseable {
 
     final List<Event> events = new ArrayList<>();
@@ -73,6 +73,10 @@ final class CorruptibleStore implements AutoCloseable {
     /** Closes the store and returns its files. */
     SortedMap<String, byte[]> closedFiles() throws IOException {
         db().close();
+        return files();
+    }
+
+    SortedMap<String, byte[]> files() throws IOException {
         return DamagedStore.filesOf(fs, SimulatedStore.PATH);
     }
 

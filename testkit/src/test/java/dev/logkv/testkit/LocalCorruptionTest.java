@@ -185,19 +185,7 @@ class LocalCorruptionTest {
         db().put(key(BAD), value(MARK));
         db().flush();
         Map.Entry<String, byte[]> file = marked(".table");
-        ByteBuffer bytes = ByteBuffer.wrap(file.getValue()).order(ByteOrder.LITTLE_ENDIAN);
-        int footer = bytes.limit() - FOOTER_BYTES;
-        long deletions =
-                footer
-                        - bytes.getLong(footer + BOUNDS_BYTES)
-                        - bytes.getLong(footer + DELETIONS_BYTES);
-        long offset =
-                switch (section) {
-                    case "locator" -> bytes.getLong(footer + LOCATOR_OFFSET);
-                    case "index" -> deletions - bytes.getLong(footer + INDEX_BYTES);
-                    default -> deletions;
-                };
-        store.flip(file.getKey(), offset, 1);
+        store.flip(file.getKey(), offsetOf(section, file.getValue()), 1);
         store.reopen();
 
         db().compact();
@@ -254,6 +242,63 @@ class LocalCorruptionTest {
     }
 
     @Test
+    void compact_largeValueCorruptedAfterItWasRead_doesNotCopyIt() throws IOException {
+        String file = corruptLargeValue();
+        long offset = offsetOfMark(marked(file).getValue()) + MARK.length();
+        store.flip(file, offset, 1); // intact again
+        store.reopen();
+        assertThat(db().get(key(1))).hasSize(600);
+        store.flip(file, offset, 1);
+
+        db().compact();
+
+        assertThat(store.lostRanges())
+                .singleElement()
+                .matches(lost -> lost.range().contains(key(1)));
+        assertThatThrownBy(() -> db().get(key(1))).hasMessageContaining(file);
+    }
+
+    @Test
+    void compact_lastRecordOfALogSegmentCorrupt_findsIt() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            db().put(key(i), Arrays.copyOf(value(MARK), 600));
+        }
+        db().compact();
+        Map.Entry<String, byte[]> file = marked(".log");
+        store.flip(file.getKey(), new String(file.getValue(), ISO_8859_1).lastIndexOf(MARK), 1);
+        store.reopen();
+
+        db().compact();
+
+        assertThat(store.lostRanges()).hasSize(1);
+        assertThat(store.unsoundFiles()).containsExactly(file.getKey());
+    }
+
+    @Test
+    void compact_rangeDeletionsCorruptedWhileOpen_keepsThemAndTheBuckets() throws IOException {
+        db().bucket("users").put(key(0), value(MARK));
+        db().bucket("users").put(key(1), value("deleted"));
+        db().bucket("orders");
+        try (Snapshot _ = db().snapshot()) {
+            db().bucket("users").deleteRange(Range.from(key(1)));
+            db().compact();
+            Map.Entry<String, byte[]> file = marked(store.files(), ".table");
+            store.flip(file.getKey(), offsetOf("range deletions", file.getValue()) + 1, 3);
+            db().compact();
+        }
+        for (Stats.CorruptRange lost : store.lostRanges()) {
+            store.bucket(lost.bucket()).deleteRange(lost.range());
+        }
+        db().compact();
+        store.reopen();
+
+        assertThat(db().bucketNames()).containsExactlyInAnyOrder("users", "orders");
+        assertThat(db().bucket("users").get(key(0))).isEqualTo(value(MARK));
+        assertThat(db().bucket("users").get(key(1))).isNull();
+        assertThat(store.unsoundFiles()).isEmpty();
+    }
+
+    @Test
     void open_corruptFileReplacedByAnIntactCopy_endsTheQuarantine() throws IOException {
         String file = corruptTableOverAllKeys();
         db().compact();
@@ -296,11 +341,29 @@ class LocalCorruptionTest {
     }
 
     private Map.Entry<String, byte[]> marked(String... endings) throws IOException {
-        return store.closedFiles().entrySet().stream()
+        return marked(store.closedFiles(), endings);
+    }
+
+    private static Map.Entry<String, byte[]> marked(Map<String, byte[]> files, String... endings) {
+        return files.entrySet().stream()
                 .filter(file -> Stream.of(endings).anyMatch(file.getKey()::endsWith))
                 .filter(file -> offsetOfMark(file.getValue()) >= 0)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private static long offsetOf(String section, byte[] table) {
+        ByteBuffer bytes = ByteBuffer.wrap(table).order(ByteOrder.LITTLE_ENDIAN);
+        int footer = bytes.limit() - FOOTER_BYTES;
+        long deletions =
+                footer
+                        - bytes.getLong(footer + BOUNDS_BYTES)
+                        - bytes.getLong(footer + DELETIONS_BYTES);
+        return switch (section) {
+            case "locator" -> bytes.getLong(footer + LOCATOR_OFFSET);
+            case "index" -> deletions - bytes.getLong(footer + INDEX_BYTES);
+            default -> deletions;
+        };
     }
 
     private static long offsetOfMark(byte[] file) {

@@ -7,7 +7,6 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordScanner;
-import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.ValueSegment;
 import java.io.IOException;
@@ -166,9 +165,6 @@ final class LogIntake {
             }
             SegmentHeader header = SegmentHeader.read(bytes, segment.name(), number);
             RecordScanner records = end(bytes, header);
-            if (!SegmentFiles.endsAt(segment, records.end())) { // the last record is corrupt
-                throw new LogKVException.Corruption(segment.name(), records.end(), records.stop());
-            }
             StoredFile taken = take(segment, header, records.end());
             sealed.put(number, new Sealed(taken, records.timeMillis()));
             return taken;

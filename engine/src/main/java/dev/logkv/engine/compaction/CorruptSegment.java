@@ -65,7 +65,7 @@ public final class CorruptSegment {
     /** Verifies the value of an operation, and records it if it is corrupt. */
     boolean verify(Operation operation, ValueSegment segment) {
         try {
-            segment.offsetOf(operation, false);
+            segment.offsetForCopy(operation);
             return true;
         } catch (LogKVException.Corruption _) {
             values.put(offsetOf(operation), BucketKey.of(operation));

@@ -206,6 +206,18 @@ public final class RecordScanner {
         return greatest;
     }
 
+    /** Returns whether the records ended at the zero length that terminates a sealed segment. */
+    boolean isAtEndOfSealed() throws IOException {
+        try {
+            long at = end + RecordFormat.LENGTH;
+            boolean isEnd = at + Integer.BYTES > limit || bytes.get(Layouts.U32, at) == 0;
+            MappedReads.settle();
+            return isEnd;
+        } catch (InternalError e) {
+            throw cannotRead(e);
+        }
+    }
+
     /** Returns whether a whole record lies somewhere after the place where the records ended. */
     boolean isFollowed() throws IOException {
         return nextWhole() < limit;

@@ -75,15 +75,4 @@ public final class SegmentFiles {
             return false;
         }
     }
-
-    /**
-     * Returns whether no record of a sealed segment begins at an offset.
-     *
-     * @param offset where a record ends
-     */
-    public static boolean endsAt(StoreFile file, long offset) throws IOException {
-        MemorySegment length = MemorySegment.ofArray(new byte[Integer.BYTES]);
-        return file.read(offset + RecordFormat.LENGTH, length) < Integer.BYTES
-                || length.get(Layouts.U32, 0) == 0;
-    }
 }

@@ -15,6 +15,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class ValueSegment {
     private final Arena arena;
     private final @Nullable Residency residency;
     private final ColdPages cold;
-    private final boolean fresh;
+    private volatile boolean fresh;
 
     /** For each granule a bit: whether the value that begins in it was verified. */
     private final long[] verified;
@@ -138,8 +139,16 @@ public final class ValueSegment {
         }
         // In a file of the log older records may lie after the last one.
         boolean isWhole =
-                SegmentId.isOfLog(id) ? !scanner.isFollowed() : scanner.end() == bytes.byteSize();
+                SegmentId.isOfLog(id)
+                        ? scanner.isAtEndOfSealed() && !scanner.isFollowed()
+                        : scanner.end() == bytes.byteSize();
         return isWhole ? null : new LogKVException.Corruption(name, scanner.end(), scanner.stop());
+    }
+
+    /** Makes reads verify each value again, because the segment has turned out to be corrupt. */
+    public void distrust() {
+        fresh = false;
+        Arrays.fill(verified, 0);
     }
 
     public long id() {
@@ -169,6 +178,18 @@ public final class ValueSegment {
      * @throws LogKVException.Corruption if the value is not what its checksum says
      */
     public long offsetOf(Operation operation, boolean alone) {
+        return offsetOf(operation, alone, false);
+    }
+
+    /**
+     * Does the same, but verifies the value even if it was verified before. A copy gets new
+     * checksums, which would hide corruption that has occurred since.
+     */
+    public long offsetForCopy(Operation operation) {
+        return offsetOf(operation, false, true);
+    }
+
+    private long offsetOf(Operation operation, boolean alone, boolean again) {
         long pointer = operation.valueOffset();
         long offset = ValuePointer.offset(operation.bytes(), pointer);
         int length = operation.valueBytes();
@@ -186,7 +207,8 @@ public final class ValueSegment {
         boolean scarce = known != null && known.isScarce();
         int granule = (int) (offset / GRANULE_BYTES);
         long bit = 1L << granule;
-        boolean unverified = (!fresh || scarce) && (verified[granule / Long.SIZE] & bit) == 0;
+        boolean unverified =
+                again || ((!fresh || scarce) && (verified[granule / Long.SIZE] & bit) == 0);
         if (known != null && scarce && alone) {
             known.load(name, bytes, offset, length);
         } else if (scarce || unverified) {

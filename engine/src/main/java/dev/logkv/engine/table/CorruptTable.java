@@ -35,10 +35,10 @@ public final class CorruptTable {
         RangeDeletions read = MappedReads.settled(() -> readDeletions(table)).orElse(null);
         this.deletions = read == null ? RangeDeletions.NONE : read;
         table.readWith(index.isWhole() ? index.blocks() : null, read);
+        findLostBlocks(); // even if all is lost: no deletion hides the entries of the catalog
         if (read == null) {
+            lost.clear();
             lost.add(table.span());
-        } else {
-            findLostBlocks();
         }
     }
 
@@ -169,7 +169,7 @@ public final class CorruptTable {
                             DeletionsSection.readCorrected(
                                     table.bytes(), table.footer(), table.name())));
         } catch (LogKVException.Corruption _) {
-            return Optional.empty();
+            return Optional.ofNullable(table.verifiedDeletions());
         }
     }
 }

@@ -270,6 +270,11 @@ public final class Table {
         return known;
     }
 
+    /** Returns the copy of the range deletions that was verified earlier, or null. */
+    @Nullable RangeDeletions verifiedDeletions() {
+        return deletions;
+    }
+
     private RangeDeletions readDeletions() {
         if (footer.deletionsBytes() == 0) {
             return RangeDeletions.NONE;

@@ -52,7 +52,13 @@ final class Containment {
     /** Examines what was reported since the last step; returns the corrupt files of a version. */
     CorruptFiles.Known update(Version version) {
         files.retain(upkeep.tables());
+        CorruptFiles.Known before = known;
         known = files.examine(version, upkeep.tables()::table);
+        for (long id : known.segments().keySet()) {
+            if (!before.segments().containsKey(id) && upkeep.tables().listsSegment(id)) {
+                upkeep.tables().segment(id).distrust();
+            }
+        }
         return known;
     }
 
