@@ -109,19 +109,26 @@ final class AppliedChanges {
                     "these changes start inside a bulk load whose earlier pieces are missing; continue with 'changes --from %s'"
                             .formatted(last()));
         }
+        if (isSnapshot && !SNAPSHOT.equals(partial)) {
+            throw gap(place, "this line ends a snapshot whose beginning is missing");
+        }
         if (!isSnapshot && commit.after() > sequence) {
-            throw BadRecordException.finalAt(
+            throw gap(
                     place,
-                    "the changes after %s are missing, these come after %s; begin again with 'changes --from all'%s"
-                            .formatted(
-                                    sequence,
-                                    commit.after(),
-                                    isCopy ? "" : " and a new directory"));
+                    "the changes after %s are missing, these come after %s"
+                            .formatted(sequence, commit.after()));
         }
         return isPlain
                 || isSnapshot
                 || commit.sequence() > sequence
                 || (commit.isContinued() && commit.sequence() == sequence);
+    }
+
+    private BadRecordException gap(String place, String problem) {
+        return BadRecordException.finalAt(
+                place,
+                "%s; begin again with 'changes --from all'%s"
+                        .formatted(problem, isCopy ? "" : " and a new directory"));
     }
 
     /** The pieces of a load share one number, so only positions show a gap between them. */

@@ -5,7 +5,6 @@ import dev.logkv.FeedLost;
 import dev.logkv.FeedPosition;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
-import dev.logkv.LogKVException;
 import dev.logkv.cli.console.Figures;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -126,19 +125,9 @@ final class ChangesCommand implements Callable<Integer> {
             return resume(db, name, after);
         }
         if (start() instanceof FeedStart.WithSnapshot) {
-            checkUnused(db, name);
             db.dropFeed(name);
         }
         return db.changes(name, start);
-    }
-
-    /** Throws if another consumer has the feed open: dropping it would erase its position. */
-    private static void checkUnused(LogKV db, String name) {
-        try {
-            db.changes(name, FeedStart.snapshot()).close();
-        } catch (FeedLost | LogKVException.Corruption e) {
-            // The name was free, and dropping the feed is the remedy for both.
-        }
     }
 
     /** Opens a feed after a number, wherever the name was acknowledged. */

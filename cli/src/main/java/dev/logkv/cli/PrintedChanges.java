@@ -113,6 +113,9 @@ final class PrintedChanges {
             ChangeBatch batch = feed.next();
             if (batch != null && isNew(batch)) {
                 printCreatedBuckets(batch.changes());
+                if (batch.isContinued()) {
+                    commitUpTo(batch.sequence()); // pieces do not advance a copy's number
+                }
                 print(batch);
                 commit(batch.sequence(), printed, batch.isContinued());
                 printed = batch.isContinued() ? printed : batch.sequence();
@@ -164,8 +167,15 @@ final class PrintedChanges {
         }
         if (isPrinted && !next.isEmpty() && next.getFirst() instanceof Change.DropBucket) {
             // A drop must be alone in its batch. Any number before its own resumes with it.
-            commit(feed.sequence() - 1, printed, false, null);
-            printed = feed.sequence() - 1;
+            commitUpTo(feed.sequence() - 1);
+        }
+    }
+
+    /** Ends the bucket creations before a batch with a commit line of their own. */
+    private void commitUpTo(long sequence) throws IOException {
+        if (sequence > printed) {
+            commit(sequence, printed, false, null);
+            printed = sequence;
         }
     }
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy of a store that follows it through a pipe. */
 @Tag("text")
@@ -145,6 +147,17 @@ class ChangesApplyTest {
     }
 
     @Test
+    void snapshotWithoutItsBeginning_fails() {
+        String all = changes().out();
+
+        Cli.Result rest = applyText(all.substring(all.indexOf("{\"op\":\"put\"")));
+
+        assertThat(rest.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
+        assertThat(rest.err()).contains("beginning is missing");
+        assertThat(last()).isEqualTo("all");
+    }
+
+    @Test
     void snapshotOfAnEmptyStore_isComplete() {
         store = temp.resolve("empty");
         LogKV.open(store).close();
@@ -180,15 +193,19 @@ class ChangesApplyTest {
         }
     }
 
-    @Test
-    void position_resumesInsideALoad_onlyAfterItsEarlierPieces() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "created for the load"})
+    void position_resumesInsideALoad_onlyAfterItsEarlierPieces(String bucket) {
         apply(changes("--name", "copy", "--positions"));
         try (LogKV db = LogKV.open(store)) {
-            db.load(
-                    load -> {
-                        load.put("large".getBytes(UTF_8), "x".repeat(1 << 20).getBytes(UTF_8));
-                        load.put("small".getBytes(UTF_8), new byte[1]);
-                    });
+            db.bucket(bucket)
+                    .load(
+                            load -> {
+                                load.put(
+                                        "large".getBytes(UTF_8),
+                                        "x".repeat(1 << 20).getBytes(UTF_8));
+                                load.put("small".getBytes(UTF_8), new byte[1]);
+                            });
         }
         String all = changes("--from", last()).out();
         String firstPiece = all.substring(0, all.indexOf('\n', all.indexOf("\"more\"")) + 1);
@@ -208,6 +225,7 @@ class ChangesApplyTest {
                 ChangeFeed _ = db.changes("copy", FeedStart.now())) {
             assertThat(changes("--name", "copy", "--from", "all").err())
                     .contains("feed 'copy' is already open");
+            assertThat(changes("--name", "copy", "--drop").err()).contains("is already open");
             assertThat(db.feeds()).hasSize(1);
         }
     }
