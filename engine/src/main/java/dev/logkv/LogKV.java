@@ -397,6 +397,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * dropped. Dropping the empty name ends that for all names.
      *
      * @return whether there was one
+     * @throws LogKVException.Locked if another process or another open store consumes the feed. If
+     *     it is open in this one, a warning is logged, and it acknowledges nothing more
      */
     default boolean dropFeed(String name) {
         throw new UnsupportedOperationException("dropFeed");

@@ -118,6 +118,44 @@ class BackupRetentionTest {
         assertThat(site.numbers()).containsExactly(2L, 3L);
     }
 
+    @Test
+    void prune_onACloneOfTheHostsDisk_keepsTheOriginalsBackups() {
+        for (int night = 0; night < 2; night++) {
+            site.put(STORE, "production");
+            on("production", 2).create(STORE, NONE);
+            site.backups.prune(1);
+        }
+        site.put(STORE, "staging");
+        on("staging", 2).create(STORE, NONE);
+        site.backups.prune(1);
+
+        assertThat(site.textOf(2)).isEqualTo("production");
+        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+    }
+
+    @Test
+    void create_ofACopyWhoseOriginalWasJustRepaired_isRefused() {
+        begin();
+        site.copy(STORE, COPY);
+        SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+
+        assertThatThrownBy(() -> site.create(COPY)).hasMessageContaining("is a copy of");
+        assertThat(site.create(STORE)).isEqualTo(2);
+    }
+
+    @Test
+    void restore_ofATimeBetweenACheckpointAndItsBackup_isRefused() {
+        long later;
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "in the checkpoint");
+            store.checkpoint(COPY);
+            later = site.put(store, "later");
+        }
+        site.create(COPY);
+
+        assertThatThrownBy(() -> site.textAt(later)).hasMessageContaining("do not have");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restore_thatWouldReturnACopy_isRefusedUntilItAdopts(boolean isRestored) {

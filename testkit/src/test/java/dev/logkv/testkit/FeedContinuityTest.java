@@ -218,6 +218,8 @@ class FeedContinuityTest {
                     .isInstanceOf(LogKVException.Locked.class);
             assertThatThrownBy(() -> db.changesAfter("f", first.position()))
                     .isInstanceOf(LogKVException.Locked.class);
+            assertThatThrownBy(() -> reader.dropFeed("f"))
+                    .isInstanceOf(LogKVException.Locked.class);
             reader.changes("other", FeedStart.now()).close();
             restart();
             reader.changes("f", FeedStart.now()).close();
@@ -251,6 +253,28 @@ class FeedContinuityTest {
                 assertThat(words(named)).containsExactly("put  a=");
             }
         }
+    }
+
+    @Test
+    void acknowledgedPosition_staysValid_whileTheFeedPassesBucketCreations() {
+        FeedPosition saved;
+        try (ChangeFeed feed = db.changes("f", FeedStart.now())) {
+            put("a");
+            assertThat(words(feed)).hasSize(1);
+            saved = feed.position();
+            feed.acknowledge();
+            for (String name : List.of("x", "y")) {
+                db.flush();
+                db.bucket(name);
+                db.sync();
+                assertThat(feed.next()).isNull();
+                assertThat(feed.next()).isNull();
+            }
+        }
+        restart();
+        put("b");
+
+        assertThat(after(saved)).containsExactly("put  b=");
     }
 
     @Test

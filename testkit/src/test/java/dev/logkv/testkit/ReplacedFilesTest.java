@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Backup;
+import dev.logkv.ChangeFeed;
+import dev.logkv.FeedLost;
+import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Snapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,14 +142,47 @@ class ReplacedFilesTest {
     }
 
     @Test
-    void refresh_symbolicLinkChanged_throws() throws IOException {
+    void refreshAndFeed_symbolicLinkChanged_throw() throws IOException {
         Path copy = fork();
         Path link = Files.createSymbolicLink(temp.resolve("current"), store());
-        try (LogKV reader = LogKV.openReadOnly(link)) {
+        try (LogKV reader = LogKV.openReadOnly(link);
+                ChangeFeed feed = reader.changes(FeedStart.now())) {
             reader.refresh();
+            assertThat(feed.next()).isNull();
             Files.delete(link);
             Files.createSymbolicLink(link, copy);
             assertRefused(reader, "another directory");
+            assertThatThrownBy(feed::next).isInstanceOf(FeedLost.class);
+        }
+    }
+
+    @Test
+    void follow_symbolicLinkChanged_backsUpTheNewTarget() throws IOException {
+        put(store(), 1, false);
+        Path link = Files.createSymbolicLink(temp.resolve("current"), store());
+        Path next = temp.resolve("next");
+        Backup backup = Backup.in(temp.resolve("backups"));
+        backup.follow(
+                link,
+                Duration.ofHours(1),
+                5,
+                _ -> {
+                    if (Files.exists(next)) {
+                        return false;
+                    }
+                    backup.restore(next);
+                    put(next, 2, false);
+                    try {
+                        Files.delete(link);
+                        Files.createSymbolicLink(link, next);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                    return true;
+                });
+
+        try (LogKV restored = LogKV.open(backup.restore(temp.resolve("restored")).store())) {
+            assertThat(restored.get(key(0))).isEqualTo(key(2));
         }
     }
 

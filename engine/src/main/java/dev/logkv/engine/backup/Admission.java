@@ -97,12 +97,16 @@ final class Admission {
         if (continuity == Continuity.BROKEN) {
             return false;
         }
-        if (!before.isKnown() || before.mayBeSameVolume(location)) {
+        if (!before.isKnown()) {
             return true;
+        }
+        if (before.mayBeSameVolume(location)) {
+            return !series.newest().lineage().isHostFixed(); // otherwise it may be a cloned disk
         }
         return before.host().equals(location.host())
                 && (continuity == Continuity.PROVEN || before.inode() == location.inode())
-                && !copies.hasStore(before, series.newest()::isOf);
+                && !copies.hasStore(
+                        before, other -> StoreIds.areRelated(other.storeId(), state.storeId()));
     }
 
     /** Checkpoints that were never written to are states of their source, wherever they are. */
@@ -110,7 +114,7 @@ final class Admission {
         StoredBackup last = series.newest();
         return series.location().host().equals(location.host())
                 && last.sequence() < state.nextSequence()
-                && isUnchangedCheckpoint(last)
+                && last.isUnchangedCheckpoint()
                 && StoreIds.isUnchangedCheckpoint(state.branch(), state.nextSequence())
                 && StoreIds.haveSameSource(last.version().branch(), state.branch());
     }
@@ -119,15 +123,11 @@ final class Admission {
     private boolean hasLeft(Series series) {
         StoredBackup last = series.newest();
         return last.isOf(state)
-                && isUnchangedCheckpoint(last)
+                && last.isUnchangedCheckpoint()
                 && last.sequence() + 1 < state.nextSequence()
                 && series.backups().stream()
-                        .anyMatch(other -> !other.isOf(state) && isUnchangedCheckpoint(other))
+                        .anyMatch(other -> !other.isOf(state) && other.isUnchangedCheckpoint())
                 && series.first() != last.number();
-    }
-
-    private static boolean isUnchangedCheckpoint(StoredBackup backup) {
-        return StoreIds.isUnchangedCheckpoint(backup.version().branch(), backup.sequence() + 1);
     }
 
     private void checkNoCopyOf(Location original) {
@@ -147,12 +147,13 @@ final class Admission {
                         .filter(backup -> backup.isOf(state))
                         .findFirst()
                         .orElse(null);
-        if (previous == null || Continuity.of(previous, state) == Continuity.BROKEN) {
-            return new Admitted(new Lineage(location, series, isAdopting, newFork()), null);
+        if (previous != null && Continuity.of(previous, state) == Continuity.BROKEN) {
+            previous = null;
         }
-        return new Admitted(
-                new Lineage(location, series, isAdopting, contents.timeline(previous).fork()),
-                previous);
+        Lineage.Fork fork = previous == null ? newFork() : contents.timeline(previous).fork();
+        boolean isHostFixed =
+                !own.isEmpty() && own.getLast().lineage().location().host().equals(location.host());
+        return new Admitted(new Lineage(location, series, isAdopting, fork, isHostFixed), previous);
     }
 
     private Lineage.Fork newFork() {

@@ -33,6 +33,7 @@ final class BackupFormat {
     private static final int EXTRA = 1;
     private static final int ADOPTING = 2;
     private static final int EXACT_FORK = 4;
+    private static final int FIXED_HOST = 8;
 
     /** Bytes of the lineage without its texts. */
     private static final int LINEAGE_BYTES = 40;
@@ -109,7 +110,8 @@ final class BackupFormat {
         out.putInt(
                 (backup.isExtra() ? EXTRA : 0)
                         | (lineage.isAdopting() ? ADOPTING : 0)
-                        | (lineage.fork().isExact() ? EXACT_FORK : 0));
+                        | (lineage.fork().isExact() ? EXACT_FORK : 0)
+                        | (lineage.isHostFixed() ? FIXED_HOST : 0));
         out.putInt(backup.feeds().size());
         out.putLong(lineage.series());
         out.putLong(lineage.fork().number());
@@ -227,7 +229,8 @@ final class BackupFormat {
         if (!location.isKnown()) {
             throw new IllegalArgumentException("the path of the store is empty");
         }
-        return new Lineage(location, series, (flags & ADOPTING) != 0, fork);
+        return new Lineage(
+                location, series, (flags & ADOPTING) != 0, fork, (flags & FIXED_HOST) != 0);
     }
 
     private static String text(ByteBuffer in) {

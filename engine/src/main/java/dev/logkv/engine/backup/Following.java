@@ -112,6 +112,7 @@ final class Following implements AutoCloseable {
         }
         long before = present.newBytes();
         try {
+            present.checkPath(places.fileSystem(), store);
             StoredBackup longer = present.copy(now);
             newBytes += present.newBytes() - before;
             return longer;

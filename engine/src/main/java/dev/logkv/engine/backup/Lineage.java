@@ -9,11 +9,12 @@ import java.util.List;
  * @param series number of the first backup of its {@link Series}; 0 in format version 1
  * @param isAdopting whether all backups before that one belong to the series too
  * @param fork where its {@link Timeline} begins
+ * @param isHostFixed whether the previous backup of the series was made on the same host
  */
-record Lineage(Location location, long series, boolean isAdopting, Fork fork) {
+record Lineage(Location location, long series, boolean isAdopting, Fork fork, boolean isHostFixed) {
 
     /** Of a backup in format version 1. */
-    static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN);
+    static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, false);
 
     /**
      * The beginning of a timeline.

@@ -31,7 +31,7 @@ record Location(String host, String path, long inode) {
     }
 
     /**
-     * Returns whether at most the host differs, as after the restart of a container. That is no
+     * Returns whether at most the host differs, as it does for a job in a new container. That is no
      * proof: the roots of volumes and the directories of cloned disks have equal inodes too.
      */
     boolean mayBeSameVolume(Location other) {

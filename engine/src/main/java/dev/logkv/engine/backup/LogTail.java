@@ -139,9 +139,17 @@ final class LogTail implements AutoCloseable {
         try {
             refresh();
             checkNotReplaced();
-            return store.path().equals(fileSystem.realPath(path));
+            checkPath(fileSystem, path);
+            return true;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io replaced) {
             return false;
+        }
+    }
+
+    /** Throws if a path no longer leads to the store's directory, as after a link was switched. */
+    void checkPath(FileSystem fileSystem, Path path) throws IOException {
+        if (!fileSystem.realPath(store.path()).equals(fileSystem.realPath(path))) {
+            throw new IOException(path + " now refers to another directory");
         }
     }
 

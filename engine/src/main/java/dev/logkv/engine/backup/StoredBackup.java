@@ -2,6 +2,7 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.version.StoreIds;
 import dev.logkv.engine.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,9 +123,14 @@ record StoredBackup(
         return parts.getLast().lastMillis();
     }
 
-    /** Returns up to when it is known what was written. */
+    /** Returns up to when it is known what was written. A checkpoint's source may have gone on. */
     long knownMillis() {
-        return Math.max(madeMillis, lastMillis());
+        return isUnchangedCheckpoint() ? lastMillis() : Math.max(madeMillis, lastMillis());
+    }
+
+    /** Returns whether the store was a checkpoint that had not been written to. */
+    boolean isUnchangedCheckpoint() {
+        return StoreIds.isUnchangedCheckpoint(version.branch(), sequence() + 1);
     }
 
     /** Returns the files that the store is restored from, as it was at the end of this backup. */

@@ -42,9 +42,16 @@ public final class FeedHold {
         replace(hold.movedTo(position, Math.max(nowMillis, hold.createdMillis() + 1)));
     }
 
-    /** Moves past operations that consumers do not see. This is not an acknowledgement. */
-    public void skipTo(LogPosition position) throws IOException {
-        replace(hold.movedTo(position, hold.movedMillis()));
+    /**
+     * Moves past operations that consumers do not see. This is not an acknowledgement, and the
+     * consumer may resume from an earlier position, so no segment is released before half of its
+     * retention time has passed.
+     */
+    public void skipTo(LogPosition position, long nowMillis) throws IOException {
+        if (position.segment() == hold.from().segment()
+                || nowMillis - hold.movedMillis() >= hold.ageMillisMax() / 2) {
+            replace(hold.movedTo(position, hold.movedMillis()));
+        }
     }
 
     /** Sets how much is kept, and for how long. */

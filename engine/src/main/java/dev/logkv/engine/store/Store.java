@@ -52,7 +52,7 @@ final class Store extends StoreBucket implements LogKV {
         this.closer = new StoreCloser(parts, reader);
         this.catalog = new Catalog(parts);
         this.transactions = new Transactions(parts);
-        this.feeds = new StoreFeeds(parts, catalog, reader != null);
+        this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
     }
 

@@ -9,6 +9,7 @@ import dev.logkv.engine.feed.FeedHold;
 import dev.logkv.engine.feed.FeedPoint;
 import dev.logkv.engine.feed.FeedReader;
 import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.log.LogGap;
 import dev.logkv.engine.log.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +44,7 @@ final class StoreFeed implements ChangeFeed {
     private static final long MOVED_MILLIS = 600_000;
 
     private final StoreParts parts;
+    private final @Nullable StoreReader storeReader;
     private final FeedReader reader;
     private final @Nullable Snapshot snapshot;
     private final UUID storeId;
@@ -79,6 +81,7 @@ final class StoreFeed implements ChangeFeed {
     }
 
     /**
+     * @param storeReader null if the store is open for writing
      * @param reader closed with this
      * @param afterSequence of the last operation before the feed
      * @param snapshot closed with this, or null
@@ -86,12 +89,14 @@ final class StoreFeed implements ChangeFeed {
      */
     StoreFeed(
             StoreParts parts,
+            @Nullable StoreReader storeReader,
             FeedReader reader,
             long afterSequence,
             @Nullable Snapshot snapshot,
             @Nullable FeedHold hold,
             FileAction unlock) {
         this.parts = parts;
+        this.storeReader = storeReader;
         this.reader = reader;
         this.storeId = parts.checkpointer().id();
         this.point = reader.point();
@@ -151,6 +156,9 @@ final class StoreFeed implements ChangeFeed {
 
     private void readAhead() throws IOException {
         ahead.addAll(reader.read(AHEAD_BYTES, parts.environment().scheduler().millis()));
+        if (ahead.isEmpty() && storeReader != null && storeReader.isPathSwitched()) {
+            throw LogGap.ofReplaced(point.log());
+        }
         long now = parts.environment().clock().millis();
         if (hold != null && !hold.isNamed() && Math.abs(now - hold.movedMillis()) > MOVED_MILLIS) {
             hold.acknowledge(point.log(), now); // shows that the feed is still open
@@ -167,7 +175,7 @@ final class StoreFeed implements ChangeFeed {
         if (hold != null && hold.isNamed() && pending.isEmpty()) {
             long held = hold.from().nextSequence() - 1;
             if (givenSequence <= held && held < point.sequence()) {
-                hold.skipTo(point.log());
+                hold.skipTo(point.log(), parts.environment().clock().millis());
                 passed.clear();
             }
         }

@@ -28,7 +28,7 @@ import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.Faults;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,16 +40,16 @@ final class StoreFeeds {
     private final StoreParts parts;
     private final Catalog catalog;
 
-    /** Whether another process writes to the store, if anybody. */
-    private final boolean isReader;
+    /** Null if the store is open for writing. */
+    private final @Nullable StoreReader storeReader;
 
-    /** Of the names of open feeds. */
-    private final Set<NamedLock> locks = ConcurrentHashMap.newKeySet();
+    /** The locks of open feeds, with their names. */
+    private final Map<NamedLock, String> locks = new ConcurrentHashMap<>();
 
-    StoreFeeds(StoreParts parts, Catalog catalog, boolean isReader) {
+    StoreFeeds(StoreParts parts, Catalog catalog, @Nullable StoreReader storeReader) {
         this.parts = parts;
         this.catalog = catalog;
-        this.isReader = isReader;
+        this.storeReader = storeReader;
     }
 
     /**
@@ -130,7 +130,7 @@ final class StoreFeeds {
         if (name != null && name.isBlank()) {
             throw new IllegalArgumentException("the name of a feed is empty");
         }
-        if (isReader) {
+        if (storeReader != null) {
             return call("changes", () -> openFiles(name, opening));
         }
         // What the snapshot shows must not go, and the store knows where the feed begins.
@@ -175,19 +175,19 @@ final class StoreFeeds {
                             .formatted(name),
                     new LogKVException.Locked(parts.directory().path(), "by another consumer"));
         }
-        locks.add(lock);
+        locks.put(lock, name);
         return lock;
     }
 
     private void unlock(@Nullable NamedLock lock) throws IOException {
-        if (lock != null && locks.remove(lock)) {
+        if (lock != null && locks.remove(lock) != null) {
             lock.close();
         }
     }
 
     /** Frees the names of feeds that were left open when the store closed. */
     void close() {
-        for (NamedLock lock : locks) {
+        for (NamedLock lock : locks.keySet()) {
             run(parts, "close-feed", () -> unlock(lock));
         }
     }
@@ -276,7 +276,9 @@ final class StoreFeeds {
     }
 
     private FeedReader.Writer writer(Directory directory) {
-        return isReader ? FeedReader.Writer.elsewhere(forceLog(directory)) : new Present();
+        return storeReader != null
+                ? FeedReader.Writer.elsewhere(forceLog(directory))
+                : new Present();
     }
 
     /**
@@ -331,7 +333,8 @@ final class StoreFeeds {
                         origin.writer());
         try {
             FeedHold hold = holding.apply(reader.point().log());
-            return new StoreFeed(parts, reader, after, snapshot, hold, () -> unlock(origin.lock()));
+            return new StoreFeed(
+                    parts, storeReader, reader, after, snapshot, hold, () -> unlock(origin.lock()));
         } catch (Throwable failure) {
             Cleanup.after(failure, reader::close);
             throw failure;
@@ -374,15 +377,34 @@ final class StoreFeeds {
         return new LoadedFiles(parts.environment().fileSystem(), directory);
     }
 
-    /** Drops a feed; returns whether there was one. */
+    /**
+     * Drops a feed; returns whether there was one. Its consumer would lose its position unnoticed,
+     * so it must not be open elsewhere.
+     */
     boolean drop(String name) {
-        return call("drop-feed", () -> new NamedFeeds(writable()).drop(name, nowMillis()));
+        boolean isOpenHere = locks.containsValue(name);
+        if (isOpenHere) {
+            parts.events()
+                    .warn(
+                            "feed '%s' is dropped while it is open: it acknowledges nothing more",
+                            name);
+        }
+        return call(
+                "drop-feed",
+                () -> {
+                    NamedLock lock = isOpenHere ? null : lock(name);
+                    try {
+                        return new NamedFeeds(writable()).drop(name, nowMillis());
+                    } finally {
+                        unlock(lock);
+                    }
+                });
     }
 
     /** Returns the directory with the right to write to it, which needs no lock for a hold. */
     private Directory writable() throws IOException {
         Directory directory = parts.directory();
-        return isReader
+        return storeReader != null
                 ? parts.environment().fileSystem().openDirectory(directory.path())
                 : directory;
     }

@@ -183,7 +183,9 @@ final class StoreReader {
 
     /** Shows what the store has by now. */
     synchronized void refresh() throws IOException {
-        checkPath();
+        if (isPathSwitched()) {
+            throw new IOException(path + " now refers to another directory: open the store again");
+        }
         LogReach reach = LogReach.of(parts.directory());
         LiveManifest.read(
                 parts.directory(),
@@ -204,11 +206,10 @@ final class StoreReader {
                 });
     }
 
-    private void checkPath() throws IOException {
+    /** Returns whether the path that was opened leads elsewhere by now, through a link. */
+    boolean isPathSwitched() throws IOException {
         FileSystem fileSystem = parts.environment().fileSystem();
-        if (!fileSystem.realPath(path).equals(fileSystem.realPath(parts.directory().path()))) {
-            throw new IOException(path + " now refers to another directory: open the store again");
-        }
+        return !fileSystem.realPath(path).equals(fileSystem.realPath(parts.directory().path()));
     }
 
     private void readOn() throws IOException {

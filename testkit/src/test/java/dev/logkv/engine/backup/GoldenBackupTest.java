@@ -46,7 +46,8 @@ class GoldenBackupTest {
                         new Location("db1", "/srv/d\u00e4ta", 4_711),
                         2,
                         true,
-                        new Lineage.Fork(4, MILLIS - 1, true));
+                        new Lineage.Fork(4, MILLIS - 1, true),
+                        false);
         LogAnchor second = new LogAnchor(2, 1_001, 65_000, 1, 65_000, 0x12345678);
         LogAnchor third = new LogAnchor(3, 1_501, 95_000, 2, 30_000, 0x9abcdef0);
         TableProperties properties =
