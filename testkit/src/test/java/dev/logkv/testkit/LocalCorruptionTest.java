@@ -242,6 +242,21 @@ class LocalCorruptionTest {
     }
 
     @Test
+    void compact_blockCorruptedAfterItWasWrittenAndRead_doesNotCopyIt() throws IOException {
+        fill(1, "old");
+        db().put(key(BAD), value(MARK));
+        db().compact();
+        assertThat(db().get(key(BAD))).isEqualTo(value(MARK));
+        Map.Entry<String, byte[]> file = marked(store.files(), ".table");
+        store.flip(file.getKey(), offsetOfMark(file.getValue()), 1);
+
+        fill(7, "new");
+        db().compact();
+
+        assertThatThrownBy(() -> db().get(key(BAD))).hasMessageContaining(file.getKey());
+    }
+
+    @Test
     void compact_largeValueCorruptedAfterItWasRead_doesNotCopyIt() throws IOException {
         String file = corruptLargeValue();
         long offset = offsetOfMark(marked(file).getValue()) + MARK.length();

@@ -18,20 +18,12 @@ public final class ColdPages {
     private static final long PIECE_BYTES = 16 << 10;
     private static final long AHEAD_BYTES_MAX = 1 << 20;
 
-    /** The system reads no further ahead than that, unless somebody has told it to. */
-    private static final long READ_AHEAD_BYTES_MAX = 8 << 20;
-
     private final @Nullable Residency residency;
     private final String name;
     private final MemorySegment file;
 
-    /**
-     * What was loaded last.
-     *
-     * @param coldTo what begins before that may be in memory only since something before it was
-     *     read from the device
-     */
-    private record Window(long from, long to, long coldTo) {}
+    /** What was loaded last. */
+    private record Window(long from, long to) {}
 
     private Window last;
 
@@ -40,21 +32,10 @@ public final class ColdPages {
      * @param file the whole file, mapped
      */
     public ColdPages(@Nullable Residency residency, String name, MemorySegment file) {
-        this(residency, name, file, 0);
-    }
-
-    private ColdPages(@Nullable Residency residency, String name, MemorySegment file, long coldTo) {
         this.residency = residency;
         this.name = name;
         this.file = file;
-        this.last = new Window(0, 0, coldTo);
-    }
-
-    /**
-     * Returns one for whoever goes on from where this one is: it knows what came from the device.
-     */
-    public ColdPages successor() {
-        return new ColdPages(residency, name, file, last.coldTo);
+        this.last = new Window(0, 0);
     }
 
     /**
@@ -67,25 +48,18 @@ public final class ColdPages {
         }
     }
 
-    /**
-     * Loads a part, and what lies around it, unless it is in memory.
-     *
-     * @return whether some of that may have come from the device just now, where it may have
-     *     changed
-     */
-    public boolean load(long offset, long bytes) {
+    /** Loads a part, and what lies around it, unless it is in memory. */
+    public void load(long offset, long bytes) {
         Window known = last;
         long end = offset + bytes;
         if (residency == null || (offset >= known.from && end <= known.to)) {
-            return offset < known.coldTo;
+            return;
         }
         boolean goesOn = offset >= known.from && offset <= known.to;
         long from = goesOn ? known.to : offset & -PIECE_BYTES;
         long ahead = goesOn ? Math.min(2 * (known.to - known.from), AHEAD_BYTES_MAX) : PIECE_BYTES;
         long to = Math.min(Math.max(end, from + ahead), file.byteSize());
-        boolean wasCold = residency.load(name, file, from, to - from);
-        long coldTo = wasCold ? to + READ_AHEAD_BYTES_MAX : known.coldTo;
-        last = new Window(from, to, coldTo);
-        return offset < coldTo;
+        residency.load(name, file, from, to - from);
+        last = new Window(from, to);
     }
 }

@@ -112,14 +112,16 @@ final class Blocks {
     }
 
     /**
-     * Verifies a block whatever was verified before, because it may have come from the device
-     * since. A compressed one is verified whenever it is read.
+     * Compares a block with its checksum, although it is trusted or was verified before.
      *
      * @throws LogKVException.Corruption if it is damaged
      */
-    void verifyAgain(int block) {
-        verified[block] = false;
-        verifyTrusted(block);
+    void checkAgain(int block) {
+        boolean wasVerified = verified[block];
+        if (base(block) != COMPRESSED && wasVerified == verified[block]) { // else it was just now
+            checkStored(block);
+            MappedReads.settle();
+        }
     }
 
     /**

@@ -46,9 +46,6 @@ final class TableContents {
     private final Blocks blocks;
     private final ColdPages coldBlocks;
 
-    /** What the last step of a merge has loaded. */
-    private ColdPages mergedBlocks;
-
     /**
      * Absent keys minus present keys among the last reads of {@link #findLast}. Races may lose
      * some.
@@ -95,7 +92,6 @@ final class TableContents {
         this.blocksEnd = footer.locatorOffset();
         this.index = index;
         this.coldBlocks = new ColdPages(residency, name, file);
-        this.mergedBlocks = coldBlocks;
         this.locator =
                 new Locator(
                         file,
@@ -323,21 +319,19 @@ final class TableContents {
             BlockIndex.verify(file, footer, name);
             indexVerified = true;
         }
-        mergedBlocks = mergedBlocks.successor();
-        return mergedBlocks;
+        return new ColdPages(residency, name, file);
     }
 
     /**
-     * Loads a block for a merge, with the blocks after it, and verifies it if it may have come from
-     * the device: what a merge reads wrong would get a new checksum.
+     * Loads a block for a compaction, with the blocks after it, and compares it with its checksum:
+     * what a compaction reads wrong would get a new one.
      *
      * @param cold from {@link #beginMerge}
      * @throws LogKVException.Corruption if it is damaged
      */
     void loadForMerge(int block, ColdPages cold) {
-        if (cold.load(index.offset(block), index.storedBytes(block))) {
-            blocks.verifyAgain(block);
-        }
+        cold.load(index.offset(block), index.storedBytes(block));
+        blocks.checkAgain(block);
     }
 
     /** Loads and verifies a block, even if it was trusted while memory was not scarce. */
