@@ -8,6 +8,7 @@ import dev.logkv.Durability;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.build.GoldenArchive;
 import dev.logkv.cli.console.Streams;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,6 +67,21 @@ class ChangesApplyTest {
 
         assertCopied();
         assertThat(Cli.run("buckets", copy).out()).doesNotContain("old").contains("b/ü");
+    }
+
+    @Test
+    void copyAndStreamOfRelease00719bb2_resumeAndApply() throws IOException {
+        Path released = temp.resolve("released");
+        GoldenArchive.unpack("copy-00719bb2.zip", released);
+        store = released.resolve("store");
+        assertThat(Cli.run("apply", copy, released.resolve("changes.jsonl")).exitCode()).isZero();
+        assertCopied();
+
+        copy = released.resolve("copy");
+        assertThat(last()).isEqualTo("7");
+        apply(changes("--name", "copy", "--from", last()));
+        assertCopied();
+        assertThat(Cli.run("scan", copy).out()).startsWith("c\ttwo");
     }
 
     @Test
@@ -155,6 +171,15 @@ class ChangesApplyTest {
         assertThat(rest.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
         assertThat(rest.err()).contains("beginning is missing");
         assertThat(last()).isEqualTo("all");
+    }
+
+    @Test
+    void repairedStore_isCopiedFromASnapshotOnly() {
+        Cli.run("repair", store, "--in-place");
+
+        assertThat(changes("--from", "0").err()).contains("has not kept");
+        apply(changes());
+        assertCopied();
     }
 
     @Test

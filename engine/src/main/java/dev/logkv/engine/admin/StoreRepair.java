@@ -66,6 +66,12 @@ final class StoreRepair {
     /** The one snapshot: everything is visible to it. */
     private static final long[] EVERYTHING = {Long.MAX_VALUE};
 
+    /**
+     * Where the log of the new store begins. The repaired data counts as operation 1, so a feed
+     * that starts before it is lost, and does not pass for complete.
+     */
+    private static final LogAnchor START = new LogAnchor(1, 2, 0, 0, 0, 0);
+
     private final Directory source;
     private final StoreFiles files;
     private final Directory target;
@@ -259,7 +265,7 @@ final class StoreRepair {
             tables.add(writeCatalog());
         }
         tables.sort(Comparator.comparing(TableMeta::first));
-        SegmentFactory.writeFirst(target, settings.storeId(), nowMillis);
+        SegmentFactory.writeFirst(target, START, settings.storeId(), nowMillis);
         LostFeeds.mark(target, settings.storeId(), LostFeeds.namesIn(source), nowMillis);
         renewBackupHolds();
         target.sync();
@@ -272,7 +278,7 @@ final class StoreRepair {
         for (String name : holds.names()) {
             Hold old = name.startsWith(Hold.BACKUP_PREFIX) ? readHold(holds, name) : null;
             if (old != null) {
-                LogPosition start = LogPosition.at(Version.EMPTY.log());
+                LogPosition start = LogPosition.at(START);
                 Hold hold =
                         Hold.create(
                                 name, settings.storeId(), Version.EMPTY.branch(), start, nowMillis);
@@ -299,7 +305,7 @@ final class StoreRepair {
             changes.add(new Change.AddRun(run, Version.BOTTOM));
             tables.forEach(table -> changes.add(new Change.AddTable(run, table)));
         }
-        return Version.EMPTY.apply(new Edit(changes));
+        return new Version(START, 1, List.of(), List.of(), Version.TRUNK).apply(new Edit(changes));
     }
 
     /** Reads up to the first entry after the catalog; returns whether there is one. */

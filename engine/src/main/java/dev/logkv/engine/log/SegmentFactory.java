@@ -119,10 +119,10 @@ public final class SegmentFactory {
      * Writes the first segment of a store that has tables already, with room for nothing but a
      * mark: its log begins with the next one. All but its name is durable when this returns.
      */
-    public static void writeFirst(Directory directory, UUID storeId, long nowMillis)
-            throws IOException {
+    public static void writeFirst(
+            Directory directory, LogAnchor start, UUID storeId, long nowMillis) throws IOException {
         MemorySegment bytes = MemorySegment.ofArray(new byte[(int) SEAL_BYTES]);
-        SegmentHeader header = LogAnchor.FIRST.header(storeId, nowMillis, SEAL_BYTES);
+        SegmentHeader header = start.header(storeId, nowMillis, SEAL_BYTES);
         header.write(bytes);
         try (StoreFile file = directory.create(SegmentFiles.name(header.number()))) {
             file.write(0, bytes);
