@@ -92,6 +92,7 @@
                                 <logkv.model.operations>16000000</logkv.model.operations>
                                 <logkv.transactions.count>1000000</logkv.transactions.count>
                                 <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
+                                <logkv.systems.tests>all</logkv.systems.tests>
                                 <logkv.year.seeds>50</logkv.year.seeds>
                                 <logkv.corruption.seeds>200</logkv.corruption.seeds>
                             </systemPropertyVariables>

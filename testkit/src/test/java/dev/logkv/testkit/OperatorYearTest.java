@@ -32,5 +32,8 @@ class OperatorYearTest {
                         "READER caught up",
                         "NAME caught up",
                         "POSITION caught up");
+        // The model accepts a refusal of any one time, but not of nearly all.
+        assertThat(outcomes.getOrDefault("time refused", 0))
+                .isLessThan(5 * outcomes.get("time restored"));
     }
 }

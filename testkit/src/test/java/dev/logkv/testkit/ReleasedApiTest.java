@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs written against a release still compile and link. */
+/** Programs written against a release still link, and compile but for patterns of grown records. */
 class ReleasedApiTest {
 
     @ParameterizedTest

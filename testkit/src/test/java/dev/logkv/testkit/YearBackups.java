@@ -137,7 +137,7 @@ final class YearBackups {
             assertThat(e).hasMessageFindingMatch("ambiguous|do not have|did not exist");
             site.count("time refused");
         } catch (LogKVException.Corruption e) {
-            if (suspectUpTo == 0) {
+            if (suspectUpTo == 0 || repository().verify(NONE).isSound()) {
                 throw e;
             }
         }
