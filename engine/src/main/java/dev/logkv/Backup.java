@@ -119,6 +119,10 @@ public final class Backup {
      * about once a second. Has the store keep its log, see {@link #keepLog}. Returns when it is
      * told to.
      *
+     * <p>Each backup grows until the next one begins, and restoring it by number gives its end. To
+     * restore a state that was reported earlier, use its {@linkplain Created#sequence sequence
+     * number}.
+     *
      * <p>Copying the log pauses while a scheduled backup copies new files, and for the whole of the
      * first backup and of one that a bulk load forces. It catches up afterwards.
      *
@@ -176,7 +180,8 @@ public final class Backup {
     }
 
     /**
-     * Restores one backup, as {@link #restore(Path)} does.
+     * Restores one backup, as {@link #restore(Path)} does, with all that {@link #follow} has added
+     * to it.
      *
      * @param number of the backup
      */
@@ -244,8 +249,9 @@ public final class Backup {
      * One backup.
      *
      * @param number of the backup
-     * @param line which line of history it belongs to, from 1 on: a restored store begins another
-     * @param made when it was made
+     * @param line which line of history it belongs to, from 1 on: a restored store begins another.
+     *     A prune does not change it
+     * @param made when it was made, or last extended by {@link #follow}
      * @param sequence sequence number of the newest operation in it
      * @param time when that was written, or a little later
      * @param bytes length of the files that it needs, shared or not

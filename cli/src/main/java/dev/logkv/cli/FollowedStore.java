@@ -54,6 +54,9 @@ final class FollowedStore {
             progress.close();
             if (told == 0) {
                 BackupStores.warning(backup.list()).ifPresent(streams::say);
+                streams.say(
+                        "each backup grows until the next one begins; to restore the state that a"
+                                + " line below reports, use its sequence number");
             }
             told = made.number();
             streams.out().line(BackupCommand.words(made, repository));

@@ -151,7 +151,8 @@ class BackupTest {
             assertThat(exitCode.get()).isEqualTo(ExitCodes.INTERRUPTED);
         }
         assertThat(out.toString(UTF_8))
-                .containsPattern("(?s)^backup 1 .* up to sequence number 2.*\nbackup 1 .*\n$");
+                .containsPattern(
+                        "(?s)^logkv: each backup grows.*\nbackup 1 .* up to sequence number 2.*\nbackup 1 .*\n$");
         ok("restore", backups, temp.resolve("restored"));
         assertThat(Cli.run("get", temp.resolve("restored"), "c").out()).isEqualTo("3\n");
     }

@@ -261,7 +261,10 @@ class BackupRetentionTest {
                 .extracting(Backup.Entry::line)
                 .containsExactly(1, 1, 2);
         assertThat(site.textAt(before)).isEqualTo("before");
+        assertThatThrownBy(() -> site.text(new Moment.AtSequence(2), BackupRepository.ANY_LINE))
+                .hasMessageContainingAll("occurs in line 1", "--line");
         assertThat(site.backups.prune(1).backups()).isEqualTo(2);
+        assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsExactly(2);
         assertThat(site.newestText()).isEqualTo("before");
     }
 

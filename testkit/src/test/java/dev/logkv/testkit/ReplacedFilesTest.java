@@ -10,7 +10,9 @@ import dev.logkv.FeedLost;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
 import dev.logkv.Snapshot;
+import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -184,6 +186,24 @@ class ReplacedFilesTest {
         try (LogKV restored = LogKV.open(backup.restore(temp.resolve("restored")).store())) {
             assertThat(restored.get(key(0))).isEqualTo(key(2));
         }
+    }
+
+    @Test
+    void directoryOfAnInterruptedRestore_isRefusedUntilItIsRestoredAgain() throws IOException {
+        put(store(), 1, true);
+        Backup backup = Backup.in(temp.resolve("backups"));
+        backup.create(store());
+        for (Path file : FlatDirectories.files(store())) {
+            if (file.toString().endsWith(".manifest")) {
+                Files.move(file, store().resolve(StoredManifest.RESTORING));
+            }
+        }
+
+        assertThatThrownBy(() -> LogKV.open(store())).hasMessageContaining("run it again");
+        assertThatThrownBy(() -> LogKV.openReadOnly(store())).hasMessageContaining("run it again");
+        assertThatThrownBy(() -> LogKV.repairInPlace(store(), ProgressListener.NONE))
+                .hasMessageContaining("run it again");
+        assertThat(backup.restore(store()).sequence()).isOne();
     }
 
     @Test

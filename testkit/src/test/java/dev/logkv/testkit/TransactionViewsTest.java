@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -152,17 +150,12 @@ class TransactionViewsTest {
 
     /** Returns the logged messages that name this class. */
     private static List<String> warningsOf(Consumer<LogKV> program) {
-        List<String> messages = new CopyOnWriteArrayList<>();
-        Logger logger = Logger.getLogger("dev.logkv");
-        logger.setFilter(
-                line ->
-                        !(line.getMessage().contains("TransactionViewsTest")
-                                && messages.add(line.getMessage())));
-        try (LogKV store = LogKV.inMemory()) {
-            program.accept(store);
-        } finally {
-            logger.setFilter(null);
-        }
-        return messages;
+        return LoggedMessages.containing(
+                "TransactionViewsTest",
+                () -> {
+                    try (LogKV store = LogKV.inMemory()) {
+                        program.accept(store);
+                    }
+                });
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.cli.console;
 
 import java.text.MessageFormat;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,10 @@ public final class OneLineLoggers extends System.LoggerFinder {
                 @Nullable Throwable thrown) {
             if (isLoggable(level)) {
                 String text = String.valueOf(message);
-                boolean isSaid = thrown == null || text.contains(thrown.toString());
+                boolean isSaid =
+                        thrown == null
+                                || text.contains(
+                                        Objects.toString(thrown.getMessage(), thrown.toString()));
                 print(isSaid ? text : text + ": " + thrown);
             }
         }

@@ -11,6 +11,7 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import dev.logkv.engine.version.FileNames;
+import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -289,6 +290,7 @@ public final class StoreAdmin {
     }
 
     private static StoreFiles existingFiles(Directory directory) throws IOException {
+        StoredManifest.checkNotRestoring(directory);
         StoreFiles files = StoreFiles.of(directory);
         if (files.isEmpty()) {
             throw new IllegalArgumentException("there is no store in " + directory.path());

@@ -151,9 +151,11 @@ final class Admission {
             previous = null;
         }
         Lineage.Fork fork = previous == null ? newFork() : contents.timeline(previous).fork();
+        int line = previous == null ? contents.nextLine() : contents.timeline(previous).line();
         boolean isHostFixed =
                 !own.isEmpty() && own.getLast().lineage().location().host().equals(location.host());
-        return new Admitted(new Lineage(location, series, isAdopting, fork, isHostFixed), previous);
+        return new Admitted(
+                new Lineage(location, series, isAdopting, fork, line, isHostFixed), previous);
     }
 
     private Lineage.Fork newFork() {

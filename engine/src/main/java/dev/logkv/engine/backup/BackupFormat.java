@@ -36,7 +36,7 @@ final class BackupFormat {
     private static final int FIXED_HOST = 8;
 
     /** Bytes of the lineage without its texts. */
-    private static final int LINEAGE_BYTES = 40;
+    private static final int LINEAGE_BYTES = 44;
 
     private static final int HASH_SEED = 40;
     private static final int MADE_MILLIS = 48;
@@ -117,6 +117,7 @@ final class BackupFormat {
         out.putLong(lineage.fork().number());
         out.putLong(lineage.fork().millis());
         out.putLong(lineage.location().inode());
+        out.putInt(lineage.line());
         texts.forEach(text -> out.putInt(text.length).put(text));
         return bytes;
     }
@@ -225,12 +226,13 @@ final class BackupFormat {
         long series = in.getLong();
         Lineage.Fork fork = new Lineage.Fork(in.getLong(), in.getLong(), (flags & EXACT_FORK) != 0);
         long inode = in.getLong();
+        int line = in.getInt();
         Location location = new Location(text(in), text(in), inode);
         if (!location.isKnown()) {
             throw new IllegalArgumentException("the path of the store is empty");
         }
         return new Lineage(
-                location, series, (flags & ADOPTING) != 0, fork, (flags & FIXED_HOST) != 0);
+                location, series, (flags & ADOPTING) != 0, fork, line, (flags & FIXED_HOST) != 0);
     }
 
     private static String text(ByteBuffer in) {

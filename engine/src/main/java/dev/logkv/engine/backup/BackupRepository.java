@@ -153,7 +153,7 @@ public final class BackupRepository {
                 made.sequence(),
                 Instant.ofEpochMilli(made.lastMillis()),
                 written.newBytes(),
-                made.namedBytes() - written.newBytes(),
+                written.sharedBytes(),
                 Duration.ofNanos(System.nanoTime() - began));
     }
 
@@ -283,6 +283,10 @@ public final class BackupRepository {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException(e);
+        } finally {
+            for (String warning; (warning = places.warnings().poll()) != null; ) {
+                System.getLogger("dev.logkv").log(System.Logger.Level.WARNING, warning);
+            }
         }
     }
 }

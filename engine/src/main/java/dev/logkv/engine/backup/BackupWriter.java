@@ -41,7 +41,13 @@ final class BackupWriter {
      *
      * @param newBytes how many bytes were added to the repository, or rewritten
      */
-    record Written(StoredBackup backup, long newBytes) {}
+    record Written(StoredBackup backup, long newBytes) {
+
+        /** New bytes include those of log segments that were copied and then left out. */
+        long sharedBytes() {
+            return Math.max(0, backup.namedBytes() - newBytes);
+        }
+    }
 
     private BackupWriter(
             Directory repository, Contents contents, StoredState state, Passage passage) {
@@ -74,14 +80,7 @@ final class BackupWriter {
             Contents contents = Sweep.unfinished(repository);
             Admission.Admitted admitted = new Admission(places, store, state, contents).decide();
             contents =
-                    BeforeLoad.add(
-                            places.fileSystem(),
-                            store,
-                            state,
-                            repository,
-                            contents,
-                            admitted,
-                            nowMillis);
+                    BeforeLoad.add(places, store, state, repository, contents, admitted, nowMillis);
             BackupWriter writer =
                     new BackupWriter(
                             repository, contents, state, new Passage(listener, bytes(state)));
@@ -94,7 +93,7 @@ final class BackupWriter {
                             places.hold(store).bytes(),
                             state.version(),
                             writer.takeFiles(verified.get()),
-                            writer.takeLog(),
+                            writer.takeLog(places),
                             admitted.lineage(),
                             isExtra,
                             places.feeds(store));
@@ -148,10 +147,10 @@ final class BackupWriter {
         return verified;
     }
 
-    private List<StoredPart> takeLog() throws IOException {
+    private List<StoredPart> takeLog(Places places) throws IOException {
         List<StoredPart> parts = new ArrayList<>();
         for (LogPart part : joining(state.kept())) {
-            join(part, parts);
+            join(part, parts, places);
         }
         for (LogPart part : state.log()) {
             parts.add(logs.take(part));
@@ -163,10 +162,11 @@ final class BackupWriter {
      * Takes a segment that is there for the moments between two backups only. Its end may be lost
      * with the power, if nobody has held it, and the store does without it.
      */
-    private void join(LogPart part, List<StoredPart> parts) throws IOException {
+    private void join(LogPart part, List<StoredPart> parts, Places places) throws IOException {
         try {
             parts.add(logs.takeUnread(part));
         } catch (LogKVException.Corruption damaged) {
+            places.warnOfGap(damaged);
             parts.clear();
         }
     }

@@ -3,7 +3,6 @@ package dev.logkv.engine.backup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.LogGap;
 import java.io.IOException;
@@ -27,7 +26,7 @@ final class BeforeLoad {
      * @return what is in the repository now
      */
     static Contents add(
-            FileSystem fileSystem,
+            Places places,
             Path store,
             StoredState state,
             Directory repository,
@@ -41,14 +40,16 @@ final class BeforeLoad {
         }
         try (LogTail tail =
                 LogTail.open(
-                        fileSystem,
+                        places.fileSystem(),
                         store,
                         repository,
                         previous.asExtra(contents.nextNumber(), admitted.lineage()))) {
             if (tail != null) {
                 tail.copyToLoad(nowMillis);
             }
-        } catch (LogGap | LogTail.SegmentGone | LogKVException.Corruption missed) {
+        } catch (LogKVException.Corruption cause) {
+            places.warnOfGap(cause);
+        } catch (LogGap | LogTail.SegmentGone missed) {
             // what the store has now is whole without these moments
         }
         return Contents.of(repository);

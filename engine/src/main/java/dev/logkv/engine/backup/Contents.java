@@ -105,9 +105,17 @@ record Contents(
 
     /** Returns a timeline by its number in the public API. */
     Timeline timeline(int line) {
-        if (line > timelines.size()) {
-            throw new IllegalArgumentException("there is no line %s of history".formatted(line));
-        }
-        return timelines.get(line - 1);
+        return timelines.stream()
+                .filter(timeline -> timeline.line() == line)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "there is no line %s of history".formatted(line)));
+    }
+
+    /** Returns the number of the next timeline. */
+    int nextLine() {
+        return 1 + timelines.stream().mapToInt(Timeline::line).max().orElse(0);
     }
 }

@@ -141,7 +141,7 @@ final class Following implements AutoCloseable {
                         listener);
         closeTail();
         newBytes = written.newBytes();
-        sharedBytes = written.backup().namedBytes() - newBytes;
+        sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);
         Sweep.prune(repository, keep);
         // Read again: it may have lost the parts that joined it to deleted backups.

@@ -9,12 +9,20 @@ import java.util.List;
  * @param series number of the first backup of its {@link Series}; 0 in format version 1
  * @param isAdopting whether all backups before that one belong to the series too
  * @param fork where its {@link Timeline} begins
+ * @param line number of that timeline in the public API, which a prune must not change; 0 in format
+ *     version 1
  * @param isHostFixed whether the previous backup of the series was made on the same host
  */
-record Lineage(Location location, long series, boolean isAdopting, Fork fork, boolean isHostFixed) {
+record Lineage(
+        Location location,
+        long series,
+        boolean isAdopting,
+        Fork fork,
+        int line,
+        boolean isHostFixed) {
 
     /** Of a backup in format version 1. */
-    static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, false);
+    static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, 0, false);
 
     /**
      * The beginning of a timeline.

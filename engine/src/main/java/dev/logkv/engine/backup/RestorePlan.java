@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,8 @@ record RestorePlan(
         List<StoredFile> files,
         List<StoredPart> log,
         long sequence) {
+
+    static final String CHOOSE_LINE = "choose a line with --line (Backup.inLine)";
 
     /**
      * Returns all ways to restore a moment, at least one. They lead to the same; the first needs
@@ -110,7 +113,23 @@ record RestorePlan(
                 return endingIn(history, last, sequence);
             }
         }
-        throw new IllegalArgumentException(missing("sequence number " + sequence, earlier, later));
+        throw new IllegalArgumentException(
+                missing("sequence number " + sequence, earlier, later)
+                        + otherLines(sequence, contents));
+    }
+
+    private static String otherLines(long sequence, Contents contents) {
+        String lines =
+                History.all(contents.backups()).stream()
+                        .filter(history -> history.firstSequence() <= sequence)
+                        .filter(history -> sequence <= history.head().sequence())
+                        .map(history -> "line " + contents.timeline(history.head()).line())
+                        .distinct()
+                        .collect(Collectors.joining(" and "));
+        return lines.isEmpty()
+                ? ""
+                : ". That number occurs in %s of history; to use it, %s"
+                        .formatted(lines, CHOOSE_LINE);
     }
 
     /**

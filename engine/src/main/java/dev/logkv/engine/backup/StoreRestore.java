@@ -28,12 +28,6 @@ import java.util.zip.CRC32C;
  */
 final class StoreRestore {
 
-    /**
-     * Name of a file that says, as long as there is no manifest, that all others come from a
-     * restore that was interrupted, and can be deleted by the next one.
-     */
-    private static final String UNFINISHED = "restore.tmp";
-
     /** The last step of a restore. */
     @FunctionalInterface
     interface Last {
@@ -91,7 +85,7 @@ final class StoreRestore {
                 checkSpace(directory);
                 copyAll(directory, end, branch);
                 last.run();
-                directory.delete(UNFINISHED);
+                directory.delete(StoredManifest.RESTORING);
                 directory.sync();
             } catch (Throwable failure) {
                 Cleanup.after(failure, () -> deleteAll(directory));
@@ -108,10 +102,7 @@ final class StoreRestore {
 
     /** Checks that a directory is empty, or has what an interrupted restore has left. */
     static void checkEmpty(Directory directory) throws IOException {
-        boolean isUnfinished =
-                directory.list().contains(UNFINISHED)
-                        && StoredManifest.newestNumber(directory) == 0;
-        if (!directory.isEmpty() && !isUnfinished) {
+        if (!directory.isEmpty() && !StoredManifest.isRestoring(directory)) {
             throw new IllegalArgumentException(
                     directory.path() + " is not empty; a store is restored into a new directory");
         }
@@ -163,7 +154,7 @@ final class StoreRestore {
     }
 
     private void copyAll(Directory directory, LogEnd end, UUID branch) throws IOException {
-        directory.create(UNFINISHED).close();
+        directory.create(StoredManifest.RESTORING).close();
         directory.sync();
         for (StoredFile file : plan.files()) {
             copy(file, file.bytes(), directory);

@@ -16,8 +16,6 @@ final class TimeSearch {
     /** How many sequence numbers the refusal of an ambiguous time lists. */
     private static final int CROSSINGS_MAX = 8;
 
-    private static final String CHOOSE = "choose a line with --line (Backup.inLine)";
-
     private final Directory repository;
     private final Contents contents;
     private final long millis;
@@ -97,7 +95,7 @@ final class TimeSearch {
         if (inUse.size() > 1) {
             throw new IllegalArgumentException(
                     "%s is ambiguous: %s of history were in use then; %s"
-                            .formatted(time(), lines(inUse), CHOOSE));
+                            .formatted(time(), lines(inUse), RestorePlan.CHOOSE_LINE));
         }
         return stateOf(newest, all);
     }
@@ -170,7 +168,8 @@ final class TimeSearch {
                         .toList();
         return having.isEmpty()
                 ? ""
-                : ". The log of %s spans that time; to use it, %s".formatted(lines(having), CHOOSE);
+                : ". The log of %s spans that time; to use it, %s"
+                        .formatted(lines(having), RestorePlan.CHOOSE_LINE);
     }
 
     private static String lines(List<Candidate> candidates) {

@@ -1,6 +1,7 @@
 package dev.logkv.engine.backup;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,18 @@ record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
     /** What the backups of one timeline have in common. */
     record Key(UUID storeId, UUID branch, long fork) {}
 
-    /** Returns the timelines of a repository's backups, ordered by their first backups. */
+    /**
+     * Returns the timelines of a repository's backups, ordered by their first backups. Those that
+     * have format version 1 only take the lowest free numbers.
+     */
     static List<Timeline> all(List<StoredBackup> backups) {
+        Map<Key, Integer> lines = new HashMap<>();
+        for (StoredBackup backup : backups) {
+            int line = backup.lineage().line();
+            if (line > 0 && !lines.containsValue(line)) {
+                lines.putIfAbsent(backup.timeline(), line);
+            }
+        }
         Map<Key, Timeline> all = new LinkedHashMap<>();
         for (int i = 0; i < backups.size(); i++) {
             StoredBackup backup = backups.get(i);
@@ -30,7 +41,16 @@ record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
                         backup.lineage().location().isKnown()
                                 ? backup.lineage().fork()
                                 : Lineage.Fork.after(0, backups.subList(0, i));
-                timeline = new Timeline(all.size() + 1, fork, new ArrayList<>());
+                int free = 1;
+                while (lines.containsValue(free)) {
+                    free++;
+                }
+                lines.putIfAbsent(backup.timeline(), free);
+                timeline =
+                        new Timeline(
+                                lines.getOrDefault(backup.timeline(), free),
+                                fork,
+                                new ArrayList<>());
                 all.put(backup.timeline(), timeline);
             }
             timeline.backups.add(backup);

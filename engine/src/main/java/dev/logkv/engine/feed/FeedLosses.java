@@ -1,6 +1,7 @@
 package dev.logkv.engine.feed;
 
 import dev.logkv.FeedLost;
+import dev.logkv.LogKVException;
 import dev.logkv.engine.log.LogGap;
 import dev.logkv.engine.log.LogPosition;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,21 @@ public final class FeedLosses {
                         cause + ", those from " + first.nextSequence() + " on are there" + REMEDY,
                         lostSequence,
                         first.nextSequence());
+    }
+
+    /**
+     * Adds the remedy to corruption that a feed has met. It may be in no file of the store itself.
+     */
+    public static LogKVException.Corruption withRemedy(LogKVException.Corruption cause) {
+        var explained =
+                new LogKVException.Corruption(
+                        cause.file(),
+                        cause.offset(),
+                        cause.problem()
+                                + "; the feed cannot pass this part of the log or of a kept bulk load"
+                                + REMEDY);
+        explained.addSuppressed(cause);
+        return explained;
     }
 
     /** Reports that no part of the log continues a feed. */

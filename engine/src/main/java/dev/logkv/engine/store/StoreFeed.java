@@ -4,8 +4,10 @@ import dev.logkv.ChangeBatch;
 import dev.logkv.ChangeFeed;
 import dev.logkv.FeedLost;
 import dev.logkv.FeedPosition;
+import dev.logkv.LogKVException;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.feed.FeedHold;
+import dev.logkv.engine.feed.FeedLosses;
 import dev.logkv.engine.feed.FeedPoint;
 import dev.logkv.engine.feed.FeedReader;
 import dev.logkv.engine.fs.Cleanup;
@@ -155,7 +157,11 @@ final class StoreFeed implements ChangeFeed {
     }
 
     private void readAhead() throws IOException {
-        ahead.addAll(reader.read(AHEAD_BYTES, parts.environment().scheduler().millis()));
+        try {
+            ahead.addAll(reader.read(AHEAD_BYTES, parts.environment().scheduler().millis()));
+        } catch (LogKVException.Corruption cause) {
+            throw FeedLosses.withRemedy(cause);
+        }
         if (ahead.isEmpty() && storeReader != null && storeReader.isPathSwitched()) {
             throw LogGap.ofReplaced(point.log());
         }

@@ -30,6 +30,9 @@ public record StoredManifest(
         long end,
         @Nullable String torn) {
 
+    /** While there is no manifest, this file marks all others as those of an unfinished restore. */
+    public static final String RESTORING = "restore.tmp";
+
     /**
      * Reads the newest manifest of a directory, or returns null if it has none. Changes nothing.
      *
@@ -112,6 +115,7 @@ public record StoredManifest(
      * @throws LogKVException.Corruption if it has
      */
     public static void checkNotLost(Directory directory) throws IOException {
+        checkNotRestoring(directory);
         Optional<String> data = anyDataFile(directory);
         if (data.isPresent()) {
             throw new LogKVException.Corruption(
@@ -119,6 +123,25 @@ public record StoredManifest(
                     0,
                     "the manifest, which lists the other files of the store, is missing; %s is there"
                             .formatted(data.get()));
+        }
+    }
+
+    /** Returns whether a restore into a directory was interrupted, or is running. */
+    public static boolean isRestoring(Directory directory) throws IOException {
+        return directory.list().contains(RESTORING) && newestNumber(directory) == 0;
+    }
+
+    /**
+     * Refuses the files of an unfinished restore, which would pass for a damaged or empty store.
+     *
+     * @throws LogKVException.Io if a directory has those
+     */
+    public static void checkNotRestoring(Directory directory) throws IOException {
+        if (isRestoring(directory)) {
+            throw new LogKVException.Io(
+                    "a restore into %s has not finished. If it was interrupted, run it again"
+                            .formatted(directory.path()),
+                    null);
         }
     }
 

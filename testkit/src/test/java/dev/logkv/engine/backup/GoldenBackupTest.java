@@ -47,7 +47,8 @@ class GoldenBackupTest {
                         2,
                         true,
                         new Lineage.Fork(4, MILLIS - 1, true),
-                        false);
+                        3,
+                        true);
         LogAnchor second = new LogAnchor(2, 1_001, 65_000, 1, 65_000, 0x12345678);
         LogAnchor third = new LogAnchor(3, 1_501, 95_000, 2, 30_000, 0x9abcdef0);
         TableProperties properties =
