@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Cursor;
+import dev.logkv.Durability;
 import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -254,6 +255,16 @@ class LocalCorruptionTest {
         db().compact();
 
         assertThatThrownBy(() -> db().get(key(BAD))).hasMessageContaining(file.getKey());
+    }
+
+    @Test
+    void flush_logCorruptedAfterItWasWritten_doesNotCopyIt() throws IOException {
+        db().put(key(BAD), value(MARK), Durability.SYNC);
+        Map.Entry<String, byte[]> file = marked(store.files(), ".log");
+        store.flip(file.getKey(), offsetOfMark(file.getValue()), 1);
+
+        assertThatThrownBy(db()::flush).hasStackTraceContaining(file.getKey());
+        assertThat(store.files().keySet()).noneMatch(name -> name.endsWith(".table"));
     }
 
     @Test

@@ -118,7 +118,9 @@ final class Blocks {
      */
     void checkAgain(int block) {
         boolean wasVerified = verified[block];
-        if (base(block) != COMPRESSED && wasVerified == verified[block]) { // else it was just now
+        long base = base(block);
+        boolean isJustVerified = !wasVerified && verified[block];
+        if (base != COMPRESSED && !isJustVerified) {
             checkStored(block);
             MappedReads.settle();
         }

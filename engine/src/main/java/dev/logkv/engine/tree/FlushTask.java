@@ -121,6 +121,7 @@ public final class FlushTask implements Task {
                         memtable.longBytes());
         // Others may have taken some of it. It is read in the order of the keys.
         upkeep.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
+        segment.checkRecords(); // the table gets new checksums, which would hide corruption
         if (source.isDense()) {
             writePath.forceSealed(segment); // before a table points to it
         }
