@@ -32,6 +32,7 @@ class RepairCrashTest {
     private final SortedMap<String, byte[]> damaged;
     private int images;
     private int interrupted;
+    private boolean isRepaired;
 
     RepairCrashTest() throws IOException {
         store = SmallTrees.flushed();
@@ -124,6 +125,22 @@ class RepairCrashTest {
                     assertIsRepaired(left);
                 });
         assertThat(interrupted).as("between the renames").isPositive();
+    }
+
+    @Test
+    void open_ofARepairedStore_crashesAnywhere_losesNothing() throws IOException {
+        atEveryCrash(
+                ASIDE,
+                fs -> {
+                    SimulatedAdmin.of(fs).repair(ASIDE, PATH, ProgressListener.NONE);
+                    isRepaired = true;
+                    store.read(fs);
+                },
+                left -> {
+                    if (isRepaired) {
+                        assertIsRepaired(left);
+                    }
+                });
     }
 
     @Test

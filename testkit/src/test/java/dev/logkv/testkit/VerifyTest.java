@@ -354,6 +354,21 @@ class VerifyTest {
                         });
     }
 
+    /** Once tables point into the segment, they would look like a corrupt last record. */
+    @Test
+    void staleBytesAfterASealedSegment_areZeroedByRecovery() throws IOException {
+        DamagedStore store = SmallTrees.logOnly();
+        String name = store.logs().firstKey();
+        byte[] content = store.content(name).clone();
+        Arrays.fill(content, store.endOfRecords(name), content.length, (byte) 'x');
+        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+            DamagedStore.write(fs, PATH, store.with(name, content));
+            var db = SimulatedStore.open(fs, SmallTrees.OPTIONS, 1, new VirtualClock()).db();
+            assertThat(DamagedStore.filesOf(fs, PATH).get(name)).isEqualTo(store.content(name));
+            db.close();
+        }
+    }
+
     @Test
     void withoutManifest_tablesAndSegmentsAreCheckedAllTheSame() throws IOException {
         DamagedStore store = SmallTrees.flushed();

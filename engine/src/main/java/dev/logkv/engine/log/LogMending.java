@@ -97,6 +97,9 @@ final class LogMending {
             zeroBehind(whole.getLast());
             reserveBehind(whole.getLast(), inspection.durablePosition());
             for (LogInspection.Scanned scanned : whole) {
+                if (!scanned.scanner().isAtEndOfSealed()) {
+                    zeroBehind(scanned); // stale bytes would later pass for a corrupt last record
+                }
                 makeDurable(scanned, inspection.durablePosition());
             }
             return null;
@@ -113,7 +116,10 @@ final class LogMending {
         if (last.endPosition() == SegmentHeader.BYTES) { // the first, without a record
             // The prepared one first: alone, it would be a log whose beginning is missing.
             delete(inspection.blank());
-            nameAgain(last.header().number());
+            if (LogAnchor.at(last.header())
+                    .equals(LogAnchor.FIRST)) { // a repair has synced its own
+                nameAgain(last.header().number());
+            }
         } else if (inspection.damage() == null) { // else it is gone with all others after the cut
             discard(inspection.blank());
         }
