@@ -47,8 +47,8 @@ final class AppliedChanges {
     /** What the copy has only a part of, or null. */
     private @Nullable String partial;
 
-    /** Whether the last batch cleared the copy. */
-    private boolean isCleared;
+    /** Whether this input has begun a snapshot. One of a store at sequence number 0 ends with 0. */
+    private boolean hasBegunSnapshot;
 
     AppliedChanges(LogKV db) {
         this.db = db;
@@ -141,10 +141,11 @@ final class AppliedChanges {
 
     /** Adds to a batch how far the store is after it. If writing that fails, discard this. */
     void add(BatchLine.Commit commit, Batch batch) {
-        boolean endsEmptySnapshot = isCleared && commit.store() != null;
-        if (commit.sequence() == 0 && !commit.isContinued() && !endsEmptySnapshot) {
+        boolean endsSnapshot = hasBegunSnapshot && commit.store() != null;
+        if (commit.sequence() == 0 && !commit.isContinued() && !endsSnapshot) {
             return;
         }
+        hasBegunSnapshot = false;
         if (!commit.isContinued()) {
             sequence = commit.sequence();
             update(batch, KEY, null, sequence);
@@ -162,11 +163,6 @@ final class AppliedChanges {
             batch.put(db.bucket(BUCKET), key, value.toString().getBytes(StandardCharsets.UTF_8));
         }
         return value;
-    }
-
-    /** Is told that a batch is stored, and whether it cleared the copy. */
-    void stored(boolean isClear) {
-        isCleared = isClear;
     }
 
     /**
@@ -191,6 +187,7 @@ final class AppliedChanges {
                     partial = update(batch, PARTIAL_KEY, null, SNAPSHOT);
                 });
         position = null;
+        hasBegunSnapshot = true;
         isCopy = true;
         sequence = 0;
         store = null;

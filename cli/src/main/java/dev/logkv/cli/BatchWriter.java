@@ -108,9 +108,6 @@ final class BatchWriter {
         if (alone != null && durability == Durability.SYNC) {
             db.sync();
         }
-        if (applied != null) {
-            applied.stored(alone instanceof BatchLine.Clear);
-        }
         if (!isEmpty) {
             operations += alone == null ? changes.size() : 1;
             batches.incrementAndGet();

@@ -182,6 +182,15 @@ class ChangesApplyTest {
         assertCopied();
     }
 
+    /** Earlier releases left a repaired store at sequence number 0. */
+    @Test
+    void snapshotWithDataAndNumber0_isComplete() {
+        String all = changes().out().replaceAll("\"(commit|after)\":\\d+", "\"$1\":0");
+
+        assertThat(applyText(all).exitCode()).isZero();
+        assertCopied();
+    }
+
     @Test
     void snapshotOfAnEmptyStore_isComplete() {
         store = temp.resolve("empty");
