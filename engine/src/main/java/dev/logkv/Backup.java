@@ -250,7 +250,7 @@ public final class Backup {
      *
      * @param number of the backup
      * @param line which line of history it belongs to, from 1 on: a restored store begins another.
-     *     A prune does not change it
+     *     A prune does not change it, unless all backups of the line have format version 1
      * @param made when it was made, or last extended by {@link #follow}
      * @param sequence sequence number of the newest operation in it
      * @param time when that was written, or a little later

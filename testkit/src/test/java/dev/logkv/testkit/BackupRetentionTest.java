@@ -126,7 +126,10 @@ class BackupRetentionTest {
             site.backups.prune(1);
         }
         site.put(STORE, "staging");
-        on("staging", 2).create(STORE, NONE);
+        assertThat(
+                        LoggedMessages.containing(
+                                "adopting", () -> on("staging", 2).create(STORE, NONE)))
+                .hasSize(1);
         site.backups.prune(1);
 
         assertThat(site.textOf(2)).isEqualTo("production");
@@ -222,8 +225,9 @@ class BackupRetentionTest {
         assertThat(site.numbers()).containsExactly(3L, 4L);
     }
 
-    @Test
-    void prune_afterOneOfTheCheckpointsBecameStaging_keepsTheSourcesBackups() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prune_afterOneOfTheCheckpointsBecameStaging_keepsTheSourcesBackups(boolean isLoaded) {
         try (LogKV store = site.open(STORE)) {
             for (Path checkpoint : List.of(Path.of("/night"), COPY)) {
                 site.put(store, "production");
@@ -232,7 +236,13 @@ class BackupRetentionTest {
             }
         }
         for (int night = 0; night < 3; night++) {
-            site.put(COPY, "staging");
+            try (LogKV staging = site.open(COPY)) {
+                if (isLoaded) {
+                    staging.load(load -> load.put(KEY, KEY));
+                } else {
+                    site.put(staging, "staging");
+                }
+            }
             site.create(COPY);
             site.backups.prune(2);
         }

@@ -204,6 +204,10 @@ class ReplacedFilesTest {
         assertThatThrownBy(() -> LogKV.repairInPlace(store(), ProgressListener.NONE))
                 .hasMessageContaining("run it again");
         assertThat(backup.restore(store()).sequence()).isOne();
+
+        Path marker = Files.createFile(store().resolve(StoredManifest.RESTORING));
+        LogKV.open(store()).close();
+        assertThat(marker).doesNotExist();
     }
 
     @Test

@@ -38,7 +38,15 @@ final class Admission {
      * @param lineage of its next backup
      * @param previous the backup that this one continues, or null if it begins a timeline
      */
-    record Admitted(Lineage lineage, @Nullable StoredBackup previous) {}
+    record Admitted(Lineage lineage, @Nullable StoredBackup previous) {
+
+        /** Returns whether the store begins a series beside others. */
+        boolean isNewCopy(Contents contents) {
+            return !contents.backups().isEmpty()
+                    && !lineage.isAdopting()
+                    && lineage.series() == contents.nextNumber();
+        }
+    }
 
     /**
      * Admits the store.

@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -84,7 +85,11 @@ public final class BackupRepository {
 
     /** See {@link Backup#create}. */
     public Backup.Created create(Path store, ProgressListener listener) {
-        return call("make a backup in", listener, told -> createLocked(store, told));
+        List<String> warnings = new ArrayList<>();
+        Backup.Created made =
+                call("make a backup in", listener, told -> createLocked(store, warnings, told));
+        log(warnings);
+        return made;
     }
 
     /** See {@link Backup#keepLog}. */
@@ -117,7 +122,12 @@ public final class BackupRepository {
                         ProgressListener.NONE,
                         _ -> Following.begin(places, clock, store, every, keep));
         try {
-            while (goesOn.test(call(FOLLOW, listener, following::round))) {
+            while (true) {
+                Backup.Created made = call(FOLLOW, listener, following::round);
+                log(following.warnings);
+                if (!goesOn.test(made)) {
+                    return;
+                }
                 scheduler.pause(ROUND_NANOS);
             }
         } finally {
@@ -131,21 +141,27 @@ public final class BackupRepository {
         }
     }
 
-    private Backup.Created createLocked(Path store, ProgressListener listener) throws IOException {
+    private Backup.Created createLocked(
+            Path store, List<String> warnings, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
         try (Directory directory = places.openLocked()) { // first: no other backup is newer then
-            return create(store, directory, began, listener);
+            return create(store, directory, began, warnings, listener);
         }
     }
 
     private Backup.Created create(
-            Path store, Directory directory, long began, ProgressListener listener)
+            Path store,
+            Directory directory,
+            long began,
+            List<String> warnings,
+            ProgressListener listener)
             throws IOException {
         long madeMillis = clock.millis();
         BackupWriter.Written written =
                 BackupWriter.backUp(places, store, directory, madeMillis, false, Map::of, listener);
         StoredBackup made = written.backup();
+        warnings.addAll(written.warnings());
         Sweep.unneeded(directory);
         release(places.hold(store), made, madeMillis);
         return new Backup.Created(
@@ -283,10 +299,13 @@ public final class BackupRepository {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException(e);
-        } finally {
-            for (String warning; (warning = places.warnings().poll()) != null; ) {
-                System.getLogger("dev.logkv").log(System.Logger.Level.WARNING, warning);
-            }
         }
+    }
+
+    /** Logs warnings and forgets them. On the caller's thread, because a logger is user code. */
+    private static void log(List<String> warnings) {
+        warnings.forEach(
+                warning -> System.getLogger("dev.logkv").log(System.Logger.Level.WARNING, warning));
+        warnings.clear();
     }
 }

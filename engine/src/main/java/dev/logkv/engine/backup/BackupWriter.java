@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +30,13 @@ import java.util.function.Supplier;
  * with the repository locked.
  */
 final class BackupWriter {
+
+    private static final String GAP =
+            "the backup is complete, but some points in time before it cannot be restored: ";
+
+    private static final String NEW_COPY =
+            "%s begins backups of its own, beside those of another copy of the store. If it replaces"
+                    + " that one, back it up once with --adopt (Backup.adopting)";
 
     private final Contents contents;
     private final StoredState state;
@@ -40,8 +48,9 @@ final class BackupWriter {
      * A backup that was written.
      *
      * @param newBytes how many bytes were added to the repository, or rewritten
+     * @param warnings for the caller's thread to log
      */
-    record Written(StoredBackup backup, long newBytes) {
+    record Written(StoredBackup backup, long newBytes, List<String> warnings) {
 
         /** New bytes include those of log segments that were copied and then left out. */
         long sharedBytes() {
@@ -79,8 +88,22 @@ final class BackupWriter {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
             Contents contents = Sweep.unfinished(repository);
             Admission.Admitted admitted = new Admission(places, store, state, contents).decide();
+            List<String> warnings = new ArrayList<>();
+            Consumer<LogKVException.Corruption> gaps =
+                    cause -> warnings.add(GAP + cause.getMessage());
+            if (admitted.isNewCopy(contents)) {
+                warnings.add(NEW_COPY.formatted(admitted.lineage().location().text()));
+            }
             contents =
-                    BeforeLoad.add(places, store, state, repository, contents, admitted, nowMillis);
+                    BeforeLoad.add(
+                            places.fileSystem(),
+                            store,
+                            state,
+                            repository,
+                            contents,
+                            admitted,
+                            nowMillis,
+                            gaps);
             BackupWriter writer =
                     new BackupWriter(
                             repository, contents, state, new Passage(listener, bytes(state)));
@@ -93,13 +116,13 @@ final class BackupWriter {
                             places.hold(store).bytes(),
                             state.version(),
                             writer.takeFiles(verified.get()),
-                            writer.takeLog(places),
+                            writer.takeLog(gaps),
                             admitted.lineage(),
                             isExtra,
                             places.feeds(store));
             state.checkNotRecycled();
             write(repository, backup);
-            return new Written(backup, writer.files.newBytes() + writer.logs.newBytes());
+            return new Written(backup, writer.files.newBytes() + writer.logs.newBytes(), warnings);
         } catch (IOException e) {
             if (FullDevice.isReasonOf(e)) {
                 Cleanup.after(e, () -> Sweep.unfinished(repository));
@@ -147,10 +170,10 @@ final class BackupWriter {
         return verified;
     }
 
-    private List<StoredPart> takeLog(Places places) throws IOException {
+    private List<StoredPart> takeLog(Consumer<LogKVException.Corruption> gaps) throws IOException {
         List<StoredPart> parts = new ArrayList<>();
         for (LogPart part : joining(state.kept())) {
-            join(part, parts, places);
+            join(part, parts, gaps);
         }
         for (LogPart part : state.log()) {
             parts.add(logs.take(part));
@@ -162,11 +185,13 @@ final class BackupWriter {
      * Takes a segment that is there for the moments between two backups only. Its end may be lost
      * with the power, if nobody has held it, and the store does without it.
      */
-    private void join(LogPart part, List<StoredPart> parts, Places places) throws IOException {
+    private void join(
+            LogPart part, List<StoredPart> parts, Consumer<LogKVException.Corruption> gaps)
+            throws IOException {
         try {
             parts.add(logs.takeUnread(part));
         } catch (LogKVException.Corruption damaged) {
-            places.warnOfGap(damaged);
+            gaps.accept(damaged);
             parts.clear();
         }
     }

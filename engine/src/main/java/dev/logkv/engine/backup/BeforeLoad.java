@@ -3,11 +3,13 @@ package dev.logkv.engine.backup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.LogGap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Keeps the moments between the last backup and a bulk load. The log does not lead over the load,
@@ -23,16 +25,18 @@ final class BeforeLoad {
      * Makes that backup if there was a load since the last one, and the store has kept its log.
      *
      * @param state of which a backup is to be made next
+     * @param gaps takes corruption that prevents this backup
      * @return what is in the repository now
      */
     static Contents add(
-            Places places,
+            FileSystem fileSystem,
             Path store,
             StoredState state,
             Directory repository,
             Contents contents,
             Admission.Admitted admitted,
-            long nowMillis)
+            long nowMillis,
+            Consumer<LogKVException.Corruption> gaps)
             throws IOException {
         StoredBackup previous = admitted.previous();
         if (previous == null || !isLoadedAfter(previous, state)) {
@@ -40,7 +44,7 @@ final class BeforeLoad {
         }
         try (LogTail tail =
                 LogTail.open(
-                        places.fileSystem(),
+                        fileSystem,
                         store,
                         repository,
                         previous.asExtra(contents.nextNumber(), admitted.lineage()))) {
@@ -48,7 +52,7 @@ final class BeforeLoad {
                 tail.copyToLoad(nowMillis);
             }
         } catch (LogKVException.Corruption cause) {
-            places.warnOfGap(cause);
+            gaps.accept(cause);
         } catch (LogGap | LogTail.SegmentGone missed) {
             // what the store has now is whole without these moments
         }

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ final class Following implements AutoCloseable {
 
     /** How often the log is copied while files are compared, in milliseconds. */
     private static final long COPY_MILLIS = 1_000;
+
+    /** Of the backups that were made; the caller logs and removes them between rounds. */
+    final List<String> warnings = new ArrayList<>();
 
     private final Places places;
     private final InstantSource clock;
@@ -140,6 +145,7 @@ final class Following implements AutoCloseable {
                         () -> isSameStore() ? verified : Map.of(),
                         listener);
         closeTail();
+        warnings.addAll(written.warnings());
         newBytes = written.newBytes();
         sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);

@@ -10,8 +10,6 @@ import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Where the backups are, and what may be beside them. Bad arguments are found here, before anything
@@ -19,20 +17,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *
  * @param path of the directory with the backups
  * @param isAdopting whether a store that is backed up replaces all that were backed up there
- * @param warnings for the caller's thread to log
  */
-record Places(FileSystem fileSystem, Path path, boolean isAdopting, Queue<String> warnings) {
-
-    Places(FileSystem fileSystem, Path path, boolean isAdopting) {
-        this(fileSystem, path, isAdopting, new ConcurrentLinkedQueue<>());
-    }
-
-    /** Warns that a backup leaves out a corrupt part of the log that the store has kept for it. */
-    void warnOfGap(LogKVException.Corruption cause) {
-        warnings.add(
-                "the backup is complete, but some points in time before it cannot be restored: "
-                        + cause.getMessage());
-    }
+record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
 
     /** Checks that there is a store, outside of the directory with the backups. */
     void checkSource(Path store) throws IOException {

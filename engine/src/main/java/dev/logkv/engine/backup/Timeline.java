@@ -45,12 +45,9 @@ record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
                 while (lines.containsValue(free)) {
                     free++;
                 }
-                lines.putIfAbsent(backup.timeline(), free);
-                timeline =
-                        new Timeline(
-                                lines.getOrDefault(backup.timeline(), free),
-                                fork,
-                                new ArrayList<>());
+                int line = lines.getOrDefault(backup.timeline(), free);
+                lines.put(backup.timeline(), line);
+                timeline = new Timeline(line, fork, new ArrayList<>());
                 all.put(backup.timeline(), timeline);
             }
             timeline.backups.add(backup);

@@ -44,8 +44,8 @@ public final class FeedHold {
 
     /**
      * Moves past operations that consumers do not see. This is not an acknowledgement, and the
-     * consumer may resume from an earlier position, so no segment is released before half of its
-     * retention time has passed.
+     * consumer may resume from an earlier position, so a segment is released only once the last
+     * acknowledgement is half as old as the retention time.
      */
     public void skipTo(LogPosition position, long nowMillis) throws IOException {
         if (position.segment() == hold.from().segment()

@@ -381,7 +381,7 @@ final class StoreFeeds {
      * Drops a feed; returns whether there was one. Its consumer would lose its position unnoticed,
      * so it must not be open elsewhere.
      */
-    boolean drop(String name) {
+    synchronized boolean drop(String name) {
         boolean isOpenHere = locks.containsValue(name);
         if (isOpenHere) {
             parts.events()

@@ -180,6 +180,7 @@ public final class StoreOpener {
         try {
             directory.lock();
             FileNames.settle(directory);
+            StoredManifest.forgetFinishedRestore(directory);
             Manifest manifest = openManifest(directory);
             Residency residency =
                     new Residency(

@@ -16,6 +16,9 @@ public final class StoreIds {
     /** Random bits below the time, in the upper half of that branch. On disk: never change. */
     private static final int TIME_SHIFT = 16;
 
+    /** 2^64 divided by the golden ratio. On disk: never change. */
+    private static final long SEQUENCE_MIX = 0x9e3779b97f4a7c15L;
+
     private StoreIds() {}
 
     /** Returns the id of a repaired store: never that of the original, but related to it. */
@@ -37,12 +40,17 @@ public final class StoreIds {
                 random.nextLong(),
                 ((source.getMostSignificantBits() ^ source.getLeastSignificantBits())
                                 << Integer.SIZE)
-                        | Integer.toUnsignedLong((int) nextSequence));
+                        | Integer.toUnsignedLong(hash(nextSequence)));
     }
 
     /** Returns whether a store is a checkpoint that was not written to. */
     public static boolean isUnchangedCheckpoint(UUID branch, long nextSequence) {
-        return (int) branch.getLeastSignificantBits() == (int) nextSequence;
+        return (int) branch.getLeastSignificantBits() == hash(nextSequence);
+    }
+
+    /** Mixes all bits, because a bulk load advances a sequence number by a multiple of 2^32. */
+    private static int hash(long sequence) {
+        return (int) ((sequence * SEQUENCE_MIX) >>> Integer.SIZE);
     }
 
     /** Returns whether two checkpoints were made of one store. */

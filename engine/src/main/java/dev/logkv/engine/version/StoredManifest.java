@@ -131,6 +131,13 @@ public record StoredManifest(
         return directory.list().contains(RESTORING) && newestNumber(directory) == 0;
     }
 
+    /** Deletes the marker of a restore that was killed after it wrote the manifest. */
+    public static void forgetFinishedRestore(Directory directory) throws IOException {
+        if (directory.list().contains(RESTORING) && newestNumber(directory) > 0) {
+            directory.delete(RESTORING);
+        }
+    }
+
     /**
      * Refuses the files of an unfinished restore, which would pass for a damaged or empty store.
      *
