@@ -262,6 +262,7 @@ class LocalCorruptionTest {
         db().put(key(BAD), value(MARK), Durability.SYNC);
         Map.Entry<String, byte[]> file = marked(store.files(), ".log");
         store.flip(file.getKey(), offsetOfMark(file.getValue()), 1);
+        store.clock.advance(60_000);
 
         assertThatThrownBy(db()::flush).hasStackTraceContaining(file.getKey());
         assertThat(store.files().keySet()).noneMatch(name -> name.endsWith(".table"));

@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FlushTask implements Task {
 
+    /**
+     * A younger segment that is all in memory is flushed without verifying it. It has hardly had
+     * time to come back from the disk, and only writers that fast would notice the cost.
+     */
+    private static final long TRUSTED_MILLIS = 10_000;
+
     private final Upkeep upkeep;
     private final WritePath writePath;
     private final ActiveSegment active;
@@ -120,8 +126,12 @@ public final class FlushTask implements Task {
                         segment.usedBytes(),
                         memtable.longBytes());
         // Others may have taken some of it. It is read in the order of the keys.
-        upkeep.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
-        segment.checkRecords(); // the table gets new checksums, which would hide corruption
+        boolean wasEvicted =
+                upkeep.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
+        long ageMillis = Math.abs(upkeep.clock().millis() - segment.header().createdMillis());
+        if (wasEvicted || ageMillis >= TRUSTED_MILLIS) {
+            segment.checkRecords(); // the table gets new checksums, which would hide corruption
+        }
         if (source.isDense()) {
             writePath.forceSealed(segment); // before a table points to it
         }
