@@ -35,7 +35,7 @@ final class BackupWriter {
             "the backup is complete, but some points in time before it cannot be restored: ";
 
     private static final String NEW_COPY =
-            "%s begins backups of its own, beside those of another copy of the store. If it replaces"
+            " begins backups of its own, beside those of another copy of the store. If it replaces"
                     + " that one, back it up once with --adopt (Backup.adopting)";
 
     private final Contents contents;
@@ -92,7 +92,7 @@ final class BackupWriter {
             Consumer<LogKVException.Corruption> gaps =
                     cause -> warnings.add(GAP + cause.getMessage());
             if (admitted.isNewCopy(contents)) {
-                warnings.add(NEW_COPY.formatted(admitted.lineage().location().text()));
+                warnings.add(admitted.lineage().location().text() + NEW_COPY);
             }
             contents =
                     BeforeLoad.add(
