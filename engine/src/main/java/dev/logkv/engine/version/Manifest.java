@@ -214,6 +214,7 @@ public final class Manifest implements AutoCloseable {
     public synchronized Version install(Edit edit) throws IOException {
         checkOpen();
         Version next = version.apply(edit);
+        nextNumber.accumulateAndGet(next.nextNumber(), Math::max);
         byte[] record = ManifestRecord.of(edit);
         ManifestFile present = file;
         if (present != null && present.hasRoom(record.length) && !isLinked()) {
@@ -221,8 +222,7 @@ public final class Manifest implements AutoCloseable {
         } else {
             begin(next);
         }
-        version = next;
-        nextNumber.accumulateAndGet(next.nextNumber(), Math::max);
+        version = next; // nothing may fail here: the caller would delete the edit's files
         return next;
     }
 
