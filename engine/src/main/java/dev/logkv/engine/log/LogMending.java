@@ -199,7 +199,10 @@ final class LogMending {
             return;
         }
         SegmentImage image = scanned.image();
-        long end = scanned.scanner().end();
+        long end = // with the zeros after the last record
+                Math.min(
+                        scanned.scanner().end() + RecordFormat.HEADER_BYTES,
+                        image.bytes().byteSize());
         long from = Math.max(0, durablePosition - scanned.header().basePosition());
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Math.min(end - from, REWRITE_BYTES_MAX));
