@@ -43,8 +43,12 @@ final class SmallTrees {
 
     /** A bottom of several tables that was merged in steps, and flushed runs above it. */
     static DamagedStore merged() throws IOException {
+        return merged(2);
+    }
+
+    static DamagedStore merged(long seed) throws IOException {
         TreeShape shape = new TreeShape(1 << 10, 2, 1, 512);
-        WorkloadScript script = new WorkloadScript(2, 20);
+        WorkloadScript script = new WorkloadScript(seed, 20);
         for (int i = 0; i < 3; i++) {
             script.putAll(9, BUFFERED, 100, 300);
             script.add(new StoreAction.Flush());
@@ -52,7 +56,7 @@ final class SmallTrees {
         script.add(new StoreAction.Compact());
         script.putAll(3, BUFFERED, 100, 300);
         script.add(new StoreAction.Flush());
-        return DamagedStore.withTables(2, OPTIONS, shape, script.actions());
+        return DamagedStore.withTables(seed, OPTIONS, shape, script.actions());
     }
 
     /** Values that lie in segments of the log, and others that were moved out of them. */

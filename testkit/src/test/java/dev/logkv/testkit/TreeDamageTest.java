@@ -45,7 +45,13 @@ class TreeDamageTest {
     private final SplittableRandom random = new SplittableRandom(12);
 
     private static List<DamagedStore> stores() throws IOException {
-        return List.of(SmallTrees.flushed(), SmallTrees.merged(), SmallTrees.separated());
+        List<DamagedStore> stores =
+                new ArrayList<>(
+                        List.of(SmallTrees.flushed(), SmallTrees.merged(), SmallTrees.separated()));
+        for (int seed = 10; OPENED_MIN > 0 && seed < 14; seed++) {
+            stores.add(SmallTrees.merged(seed));
+        }
+        return stores;
     }
 
     private static List<String> tables(DamagedStore store) {
