@@ -77,11 +77,9 @@ final class LogIntake {
         }
         try (Arena arena = repository.newArena()) {
             long bytes = Math.min(part.usedBytes(), part.file().size());
-            RecordScanner records = end(part.file().map(bytes, false, arena), part.header());
-            if (records.end() < part.usedBytes()) {
-                throw new LogKVException.Corruption(
-                        part.file().name(), records.end(), records.stop());
-            }
+            RecordScanner records =
+                    new RecordScanner(part.file().map(bytes, false, arena), part.header(), bytes);
+            records.readTo(part.usedBytes(), part.file().name());
             return describe(part, take(part).file(), records.timeMillis());
         }
     }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.log;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.Operation;
@@ -204,6 +205,21 @@ public final class RecordScanner {
             at = nextPlausible(at + 1);
         }
         return greatest;
+    }
+
+    /**
+     * Reads all records of a segment whose end is known.
+     *
+     * @param file name of the segment, for the error
+     * @throws LogKVException.Corruption if they stop before that end
+     */
+    public void readTo(long knownEnd, String file) throws IOException {
+        while (next()) {
+            // each is checked completely
+        }
+        if (end < knownEnd) {
+            throw new LogKVException.Corruption(file, end, stop());
+        }
     }
 
     /** Returns whether the records ended at the zero length that terminates a sealed segment. */

@@ -175,21 +175,6 @@ public final class Segment {
         return (long) USED_BYTES.getOpaque(this);
     }
 
-    /**
-     * Compares the records of a sealed segment with their checksums.
-     *
-     * @throws LogKVException.Corruption if one has changed since it was written
-     */
-    public void checkRecords() throws IOException {
-        RecordScanner records = new RecordScanner(bytes(), header, usedBytes());
-        while (records.next()) {
-            // each is checked completely
-        }
-        if (records.end() < usedBytes()) {
-            throw new LogKVException.Corruption(name(), records.end(), records.stop());
-        }
-    }
-
     int lastChecksum() {
         return lastChecksum;
     }

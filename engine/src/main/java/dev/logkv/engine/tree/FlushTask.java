@@ -7,6 +7,7 @@ import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Retention;
 import dev.logkv.engine.log.FinishedSegments;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.measure.Recorded;
@@ -130,7 +131,9 @@ public final class FlushTask implements Task {
                 upkeep.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
         long ageMillis = Math.abs(upkeep.clock().millis() - segment.header().createdMillis());
         if (wasEvicted || ageMillis >= TRUSTED_MILLIS) {
-            segment.checkRecords(); // the table gets new checksums, which would hide corruption
+            // The table gets new checksums, which would hide corruption.
+            new RecordScanner(segment.bytes(), segment.header(), segment.usedBytes())
+                    .readTo(segment.usedBytes(), segment.name());
         }
         if (source.isDense()) {
             writePath.forceSealed(segment); // before a table points to it
