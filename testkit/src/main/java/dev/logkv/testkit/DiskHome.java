@@ -41,14 +41,21 @@ final class DiskHome implements StoreHome {
 
     @Override
     public LogKV open() {
-        Environment environment =
-                new Environment(
-                        new DiskFileSystem(),
-                        new ThreadScheduler("logkv-model-"),
-                        clock,
-                        new SplittableRandom(),
-                        Arena::allocate);
-        return StoreOpener.open(environment, directory, options, shape);
+        return StoreOpener.open(environment(), directory, options, shape);
+    }
+
+    @Override
+    public LogKV openReadOnly() {
+        return StoreOpener.openReadOnly(environment(), directory, options);
+    }
+
+    private Environment environment() {
+        return new Environment(
+                new DiskFileSystem(),
+                new ThreadScheduler("logkv-model-"),
+                clock,
+                new SplittableRandom(),
+                Arena::allocate);
     }
 
     @Override

@@ -32,17 +32,21 @@ record HeldSnapshot(Snapshot snapshot, int point, List<Bucket> buckets) {
      */
     void release(History history, long nowMillis) {
         try (snapshot) {
-            Set<String> keys = history.keys();
-            SortedMap<String, SortedMap<String, String>> found = new TreeMap<>();
-            buckets.forEach(
-                    bucket -> found.put(bucket.name(), StoreReader.read(snapshot, bucket, keys)));
-            SortedMap<String, SortedMap<String, String>> expected =
-                    history.readable(point, nowMillis);
-            if (!found.equals(expected)) {
-                throw new AssertionError(
-                        "a snapshot taken after %s writes shows %s, not %s"
-                                .formatted(point, found, expected));
-            }
+            check(history, nowMillis);
+        }
+    }
+
+    /** Like {@link #release}, but leaves the snapshot open. */
+    void check(History history, long nowMillis) {
+        Set<String> keys = history.keys();
+        SortedMap<String, SortedMap<String, String>> found = new TreeMap<>();
+        buckets.forEach(
+                bucket -> found.put(bucket.name(), StoreReader.read(snapshot, bucket, keys)));
+        SortedMap<String, SortedMap<String, String>> expected = history.readable(point, nowMillis);
+        if (!found.equals(expected)) {
+            throw new AssertionError(
+                    "a snapshot taken after %s writes shows %s, not %s"
+                            .formatted(point, found, expected));
         }
     }
 }

@@ -36,8 +36,17 @@ final class ModelReads {
                     getAll(bucket, several.stream().map(keys::at).toList());
             case StoreOperation.Scan(int bucket, RangeShape range) -> scan(bucket, range);
             case StoreOperation.ListBuckets _ -> checkNames();
+            case StoreOperation.ReadLater(long millis, List<Reading> readings) ->
+                    readLater(millis, readings);
             case Viewing viewing -> views.apply(viewing);
         }
+    }
+
+    private void readLater(long millis, List<Reading> readings) {
+        long now = session.now();
+        session.home.clock().set(now + millis);
+        readings.forEach(this::apply);
+        session.home.clock().set(now);
     }
 
     private void get(int slot, byte[] key) {

@@ -12,7 +12,8 @@ import java.util.List;
  * compared with each other.
  *
  * <p>What a merge takes for expired is gone for good, and the clock must not go back behind that:
- * then the answer would depend on whether there was one. So no jump makes anything live again.
+ * then the answer would depend on whether there was one. So no jump makes anything live again; only
+ * {@link StoreOperation.ReadLater} does, during which no compaction runs.
  *
  * <p>For one thread.
  */
@@ -26,6 +27,7 @@ final class ModelRun {
     private final ModelWrites writes;
     private final ModelReads reads;
     private final ModelStats stats;
+    private final ModelFollower follower;
 
     private ModelRun(StoreHome home, RandomKeys keys) {
         this.session = new ModelSession(home, keys);
@@ -36,6 +38,7 @@ final class ModelRun {
         this.writes = new ModelWrites(session);
         this.reads = new ModelReads(session, views);
         this.stats = new ModelStats(session, views);
+        this.follower = new ModelFollower(session);
     }
 
     /**
@@ -45,7 +48,7 @@ final class ModelRun {
      * @return what the store answered, as a number
      * @throws AssertionError if the store differs from the model
      */
-    static long of(StoreHome home, RandomOperations operations, Iterable<Integer> numbers) {
+    static long of(StoreHome home, OperationStream operations, Iterable<Integer> numbers) {
         ModelRun run = new ModelRun(home, operations.keys());
         int at = -1;
         StoreOperation operation = null;
@@ -57,6 +60,7 @@ final class ModelRun {
             }
             operation = new StoreOperation.Reopen();
             run.apply(operation);
+            run.follower.close();
             run.session.store().close();
             home.close();
             return run.answers.number();
@@ -67,6 +71,8 @@ final class ModelRun {
 
     private void apply(StoreOperation operation) {
         switch (operation) {
+            case StoreOperation.Steps steps -> steps.steps().forEach(this::apply);
+            case StoreOperation.Following following -> follower.apply(following);
             case Writing writing -> writes.apply(writing);
             case Reading reading -> reads.apply(reading);
             case StoreOperation.Sync _ -> sync();
@@ -136,6 +142,7 @@ final class ModelRun {
     }
 
     private void kill(Work work, int boundary) {
+        follower.close();
         home.kill(session.store(), () -> call(work), boundary);
         openAgain();
     }
@@ -148,6 +155,7 @@ final class ModelRun {
         if (choice % 3 == 0) {
             kill(work, boundary);
         }
+        follower.close();
         home.losePower(session.store(), () -> call(work), boundary, choice);
         session.open();
         model.rollBackTo(session.store().stats().sequence());

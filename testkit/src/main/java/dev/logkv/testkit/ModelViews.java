@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
 /** The snapshots and cursors of a {@link ModelRun}, which stay open while the store changes. */
 final class ModelViews {
 
+    /** How many snapshots can be open at once. */
+    static final int SNAPSHOTS = 14;
+
     private record OpenSnapshot(Snapshot snapshot, long sequence) {}
 
     private final ModelSession session;
     private final ModelStore model;
     private final RandomKeys keys;
     private final Answers answers;
-    private final @Nullable OpenSnapshot[] snapshots =
-            new @Nullable OpenSnapshot[RandomOperations.SNAPSHOTS];
+    private final @Nullable OpenSnapshot[] snapshots = new @Nullable OpenSnapshot[SNAPSHOTS];
     private final @Nullable CheckedCursor[] cursors =
             new @Nullable CheckedCursor[RandomOperations.CURSORS];
 

@@ -3,6 +3,7 @@ package dev.logkv.testkit;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
+import dev.logkv.Entry;
 import dev.logkv.Load;
 import dev.logkv.testkit.ModelSession.Handle;
 import dev.logkv.testkit.StoreOperation.Change;
@@ -38,6 +39,8 @@ final class ModelWrites {
             case Change change -> change(change);
             case StoreOperation.Write write -> write(write);
             case StoreOperation.LoadAll(int bucket, List<Change> puts) -> load(bucket, puts);
+            case StoreOperation.TakeFirst(int bucket, RangeShape range, int count) ->
+                    take(bucket, range, count);
             case StoreOperation.CreateBucket(int bucket) -> create(bucket);
             case StoreOperation.DropBucket(int bucket) -> drop(bucket);
         }
@@ -128,6 +131,33 @@ final class ModelWrites {
             changeModel(changes, write.safety());
         } else {
             answers.expectIllegalState("a dropped bucket in a batch", call);
+        }
+    }
+
+    private void take(int slot, RangeShape range, int count) {
+        Handle handle = session.handle(slot);
+        if (handle == null || !model.exists(handle.model())) {
+            return;
+        }
+        List<ModelStore.Entry> expected =
+                model.scan(
+                        handle.model(),
+                        key -> range.contains(key, keys),
+                        range.reversed(),
+                        count,
+                        model.sequence(),
+                        session.now());
+        for (ModelStore.Entry first : expected) {
+            Entry taken = handle.bucket().takeFirst(range.toRange(keys));
+            answers.checkValue(first.key(), taken == null ? null : taken.key());
+            answers.checkValue(first.value(), taken == null ? null : taken.value());
+            model.delete(handle.model(), first.key());
+            model.endRecord();
+            acknowledged(Safety.DEFAULT);
+        }
+        if (expected.size() < count) {
+            Entry taken = handle.bucket().takeFirst(range.toRange(keys));
+            answers.checkValue(null, taken == null ? null : taken.key());
         }
     }
 

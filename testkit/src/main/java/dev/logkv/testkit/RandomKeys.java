@@ -4,7 +4,9 @@ import dev.logkv.LogKV;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.NavigableSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /**
  * A fixed set of keys that are hard on order and hashing: few hot ones, common beginnings shorter
@@ -13,7 +15,7 @@ import java.util.SplittableRandom;
  */
 public final class RandomKeys {
 
-    /** How many keys there are. */
+    /** How many keys there are, unless they are {@linkplain #sorted sorted}. */
     public static final int COUNT = 200;
 
     private static final int EMPTY = 0;
@@ -21,15 +23,44 @@ public final class RandomKeys {
     private static final int LONG_END = HOT_END + 4;
     private static final int EDGE_END = LONG_END + 60;
 
-    private final byte[][] keys = new byte[COUNT][];
+    private final byte[][] keys;
 
     public RandomKeys(long seed) {
+        keys = new byte[COUNT][];
         SplittableRandom random = new SplittableRandom(seed);
         byte[] prefix = new byte[random.nextInt(4, 24)];
         random.nextBytes(prefix);
         for (int i = 0; i < COUNT; i++) {
             keys[i] = key(i, prefix, random);
         }
+    }
+
+    private RandomKeys(byte[][] keys) {
+        this.keys = keys;
+    }
+
+    /**
+     * Returns distinct keys in ascending order. They form a few groups with a common prefix, from
+     * none to hundreds of bytes long. Many are prefixes of others, or end in 0x00 or 0xff.
+     */
+    static RandomKeys sorted(long seed, int count) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int[] prefixBytes = {0, 3, 8, random.nextInt(9, 40), random.nextInt(4) == 0 ? 500 : 17};
+        byte[] alphabet = {0x00, 0x00, 0x01, 0x7f, (byte) 0x80, (byte) 0xff, (byte) 0xff};
+        NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+        for (int group = 0; group < prefixBytes.length; group++) {
+            byte[] prefix = new byte[prefixBytes[group]];
+            random.nextBytes(prefix);
+            while (keys.size() < count * (group + 1) / prefixBytes.length) {
+                int suffixBytes = random.nextInt(random.nextInt(4) == 0 ? 12 : 5);
+                byte[] key = Arrays.copyOf(prefix, prefix.length + suffixBytes);
+                for (int i = prefix.length; i < key.length; i++) {
+                    key[i] = alphabet[random.nextInt(alphabet.length)];
+                }
+                keys.add(key);
+            }
+        }
+        return new RandomKeys(keys.toArray(byte[][]::new));
     }
 
     private static byte[] key(int index, byte[] prefix, SplittableRandom random) {

@@ -10,11 +10,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
-/**
- * A stream of random operations on a store. Operation n follows from the seed and n alone, so a
- * failure is told by the seed and the numbers of the operations that are needed for it.
- */
-public final class RandomOperations {
+/** Random operations over the whole API of a store. */
+final class RandomOperations implements OperationStream {
 
     /**
      * Buckets by slot; slot 0 is the default bucket. Two slots share a name: one may still hold a
@@ -23,13 +20,16 @@ public final class RandomOperations {
     static final List<String> BUCKETS =
             List.of("", "trades", "\u0000", "b\u00fccher\u2013\ud83d\udcda", "trades");
 
-    static final int SNAPSHOTS = 4;
+    private static final int SNAPSHOTS = 4;
     static final int CURSORS = 5;
 
     private static final Safety[] SAFETIES = Safety.values();
 
     /** About as many changes of files as a small merge makes. */
-    private static final int BOUNDARIES = 40;
+    static final int BOUNDARIES = 40;
+
+    /** How many outcomes {@link #restart} chooses from. */
+    static final int RESTARTS = 30;
 
     private final long seed;
     private final boolean powerLosses;
@@ -39,23 +39,24 @@ public final class RandomOperations {
      * @param powerLosses whether the machine may lose power. What that takes depends on the options
      *     of the store, so that its output does too
      */
-    public RandomOperations(long seed, boolean powerLosses) {
+    RandomOperations(long seed, boolean powerLosses) {
         this.seed = seed;
         this.powerLosses = powerLosses;
         this.keys = new RandomKeys(seed);
     }
 
-    /** Returns the seed. */
+    @Override
     public long seed() {
         return seed;
     }
 
-    RandomKeys keys() {
+    @Override
+    public RandomKeys keys() {
         return keys;
     }
 
-    /** Returns the operation with a number. */
-    StoreOperation at(int index) {
+    @Override
+    public StoreOperation at(int index) {
         // The seed is mixed alone first: or the streams of neighbouring seeds had the same
         // operations, in another order.
         SplittableRandom random = new SplittableRandom(Page.mix(Page.mix(0, seed), index));
@@ -266,9 +267,19 @@ public final class RandomOperations {
             return new StoreOperation.ClockJump(jump(random));
         } else if (dice < 870) {
             return new StoreOperation.Advance(random.nextInt(3_000));
-        } else if (dice < 878) {
+        }
+        return restart(random, dice - 870);
+    }
+
+    /**
+     * Returns a clean restart or a crash.
+     *
+     * @param dice less than {@link #RESTARTS}
+     */
+    StoreOperation restart(SplittableRandom random, int dice) {
+        if (dice < 8) {
             return new StoreOperation.Reopen();
-        } else if (dice < 888 || !powerLosses) {
+        } else if (dice < 18 || !powerLosses) {
             return new StoreOperation.Kill(lastWork(random), random.nextInt(BOUNDARIES));
         }
         return new StoreOperation.PowerLoss(

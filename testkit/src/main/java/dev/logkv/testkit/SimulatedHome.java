@@ -68,6 +68,13 @@ final class SimulatedHome implements StoreHome {
     }
 
     @Override
+    public LogKV openReadOnly() {
+        Environment environment =
+                new Environment(fs, newScheduler(), clock, random.split(), Arena::allocate);
+        return StoreOpener.openReadOnly(environment, DIRECTORY, options);
+    }
+
+    @Override
     public void advance(long millis) {
         clock.advance(millis);
         scheduler.advance(millis);

@@ -30,6 +30,9 @@ public sealed interface StoreAction {
     /** A snapshot is taken, which stays open. */
     record Hold() implements StoreAction {}
 
+    /** The store and all open snapshots are read in full, and compared with the history. */
+    record Scan() implements StoreAction {}
+
     /** The store is copied into the directory beside it. Once in a workload. */
     record Copy() implements StoreAction {}
 

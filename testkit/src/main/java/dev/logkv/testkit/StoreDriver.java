@@ -97,6 +97,7 @@ public final class StoreDriver {
             case StoreAction.Flush _ -> tidy("flushed", db()::flush);
             case StoreAction.Compact _ -> tidy("compacted", db()::compact);
             case StoreAction.Hold _ -> held.add(HeldSnapshot.take(db(), history.acknowledged()));
+            case StoreAction.Scan _ -> scan();
             case StoreAction.Copy _ -> copy();
             case StoreAction.Release _ -> release();
             case StoreAction.Reopen _ -> {
@@ -113,6 +114,16 @@ public final class StoreDriver {
         boundary(label);
         history.synced();
         boundary(label + " and acknowledged");
+    }
+
+    private void scan() {
+        SortedMap<String, SortedMap<String, String>> found = read();
+        SortedMap<String, SortedMap<String, String>> expected =
+                history.readable(history.acknowledged(), clock.millis());
+        if (!found.equals(expected)) {
+            throw new AssertionError("the open store shows %s, not %s".formatted(found, expected));
+        }
+        held.forEach(snapshot -> snapshot.check(history, clock.millis()));
     }
 
     private void copy() {

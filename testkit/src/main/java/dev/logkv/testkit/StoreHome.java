@@ -15,6 +15,9 @@ interface StoreHome extends AutoCloseable {
     /** Opens the store. It is not open, or the home was {@linkplain #kill changed} since. */
     LogKV open();
 
+    /** Opens the store read-only, beside its writer. */
+    LogKV openReadOnly();
+
     /** Lets time pass. */
     void advance(long millis);
 

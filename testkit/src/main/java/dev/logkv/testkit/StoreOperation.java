@@ -11,6 +11,9 @@ import java.util.List;
  */
 sealed interface StoreOperation {
 
+    /** Several operations in a row. */
+    record Steps(List<? extends StoreOperation> steps) implements StoreOperation {}
+
     // What changes the content.
 
     /** What changes the content or the buckets. */
@@ -40,6 +43,9 @@ sealed interface StoreOperation {
     /** A bulk load of puts into one bucket. */
     record LoadAll(int bucket, List<Change> puts) implements Writing {}
 
+    /** Takes the first entry of a range, up to {@code count} times or until there is none. */
+    record TakeFirst(int bucket, RangeShape range, int count) implements Writing {}
+
     record CreateBucket(int bucket) implements Writing {}
 
     record DropBucket(int bucket) implements Writing {}
@@ -58,6 +64,13 @@ sealed interface StoreOperation {
     record Scan(int bucket, RangeShape range) implements Reading {}
 
     record ListBuckets() implements Reading {}
+
+    /**
+     * The clock jumps forward, reads happen, and the clock returns. No compaction sees the later
+     * time, so every entry that expired in between must be live again. Only for a {@link
+     * SimulatedHome}, whose background tasks do not run during reads.
+     */
+    record ReadLater(long millis, List<Reading> readings) implements Reading {}
 
     /** What is done with the snapshots and cursors that stay open. */
     sealed interface Viewing extends Reading {}
@@ -84,6 +97,14 @@ sealed interface StoreOperation {
     record MoveCursor(int cursor, int steps) implements Viewing {}
 
     record CloseCursor(int cursor) implements Viewing {}
+
+    /** What a read-only store does beside the writer. */
+    sealed interface Following extends StoreOperation {}
+
+    /** Opens or refreshes the follower, and may replace its snapshot. */
+    record Refresh(boolean takesSnapshot) implements Following {}
+
+    record FollowerScan(boolean ofSnapshot, int bucket, RangeShape range) implements Following {}
 
     // What happens to the store as a whole.
 

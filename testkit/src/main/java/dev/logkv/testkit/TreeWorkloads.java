@@ -6,6 +6,8 @@ import static dev.logkv.Durability.SYNC;
 import dev.logkv.engine.compaction.TreeShape;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * The workloads of the crash tests that are about tables: memtables are flushed, tables merged, and
@@ -46,7 +48,9 @@ final class TreeWorkloads {
                 new TreeWorkloads(seed, 12).reopens(),
                 new TreeWorkloads(seed, 9).largeValues(),
                 new TreeWorkloads(seed, 24).largeValuesInSteps(),
-                new TreeWorkloads(seed, 9).copies());
+                new TreeWorkloads(seed, 9).copies(),
+                new TreeWorkloads(seed, 60).drainedQueue(),
+                new TreeWorkloads(seed, 40).expiredTimers());
     }
 
     private CrashWorkload flushes() {
@@ -247,5 +251,45 @@ final class TreeWorkloads {
         }
         script.add(new StoreAction.Compact());
         return script.workload("large values in steps", FINE, 4, 256);
+    }
+
+    /** A flushed backlog is deleted in runs, which scans skip and later puts insert into. */
+    private CrashWorkload drainedQueue() {
+        writeEach(0, 60, key -> Change.put(key, script.text(3)));
+        script.add(new StoreAction.Compact());
+        script.add(new StoreAction.Hold());
+        writeEach(0, script.number(20, 30), Change::delete);
+        scanAroundPut(new StoreAction.Flush());
+        script.add(new StoreAction.Release());
+        writeEach(script.number(0, 20), 55, Change::delete);
+        scanAroundPut(new StoreAction.Compact());
+        return script.workload("queue drained and refilled", STEEP, 4, 256);
+    }
+
+    /** Runs of keys expire, or are hidden by many small range deletions, over older values. */
+    private CrashWorkload expiredTimers() {
+        writeEach(0, 40, key -> Change.put(key, script.text(3)));
+        script.add(new StoreAction.Flush());
+        writeEach(0, 40, key -> Change.expiring(key, script.text(3), script.number(1, 400)));
+        script.add(new StoreAction.Pass(500));
+        scanAroundPut(new StoreAction.Hold());
+        writeEach(10, 35, key -> Change.deleteRange("", key, key + "0"));
+        scanAroundPut(new StoreAction.Flush());
+        return script.workload("timers expired and set again", STEEP, 4, 256);
+    }
+
+    /** Adds one batch that changes adjacent keys. */
+    private void writeEach(int from, int to, Function<String, Change> change) {
+        List<Change> changes = IntStream.range(from, to).mapToObj(script::key).map(change).toList();
+        script.add(new StoreAction.Write(changes, script.either()));
+    }
+
+    /** Scans, puts one of the first keys, and scans again after another action. */
+    private void scanAroundPut(StoreAction action) {
+        script.add(new StoreAction.Scan());
+        Change put = Change.put(script.key(script.number(1, 19)), script.text(3));
+        script.add(StoreAction.write(put, script.either()));
+        script.add(action);
+        script.add(new StoreAction.Scan());
     }
 }

@@ -14,6 +14,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  * of options, on the simulation, and a shorter one on the real disk.
  *
  * <p>System properties: {@code logkv.model.operations} is how many operations there are in all,
- * {@code logkv.model.seed} the first seed. A failure prints the two properties that run it alone:
- * {@code logkv.model.seed} and {@code logkv.model.numbers}, the numbers of the operations.
+ * {@code logkv.model.deleteHeavy} how many delete-heavy streams, {@code logkv.model.seed} the first
+ * seed. A failure prints the two properties that run its test alone: {@code logkv.model.seed} and
+ * {@code logkv.model.numbers}, the numbers of the operations.
  */
 class StoreModelTest {
 
@@ -33,6 +35,12 @@ class StoreModelTest {
 
     /** Long enough for hundreds of small segments, short enough that a store stays small. */
     private static final int STREAM = 3_000;
+
+    private static final int DELETE_HEAVY_STREAMS =
+            Integer.getInteger("logkv.model.deleteHeavy", 4);
+
+    /** Fewer than in other streams, because each operation makes dozens of calls. */
+    private static final int DELETE_HEAVY_STREAM = 600;
 
     private static final int DISK_OPERATIONS = 4_000;
 
@@ -43,24 +51,42 @@ class StoreModelTest {
 
     @Test
     void randomOperations_underEveryOptionSet_equalTheModelAndEachOther() throws Exception {
+        int streams = Math.ceilDiv(OPERATIONS, STREAM * SETS.size());
+        runStreams(streams, STREAM, StoreModelTest::runAll);
+        assertThat((long) streams * STREAM * SETS.size()).isGreaterThanOrEqualTo(OPERATIONS);
+    }
+
+    /** Each stream runs under one set of options, which its seed selects. */
+    @Test
+    void deleteHeavyOperations_equalTheModel() throws Exception {
+        runStreams(
+                DELETE_HEAVY_STREAMS,
+                DELETE_HEAVY_STREAM,
+                (seed, numbers) ->
+                        run(
+                                new DeleteHeavyOperations(seed, true),
+                                SETS.get(Math.floorMod(seed, SETS.size())),
+                                numbers));
+    }
+
+    private static void runStreams(int streams, int length, BiConsumer<Long, List<Integer>> runOne)
+            throws Exception {
         String numbers = System.getProperty("logkv.model.numbers");
         if (numbers != null) {
-            runAll(SEED, Arrays.stream(numbers.split(",")).map(Integer::valueOf).toList());
+            runOne.accept(SEED, Arrays.stream(numbers.split(",")).map(Integer::valueOf).toList());
             return;
         }
-        List<Integer> stream = IntStream.range(0, STREAM).boxed().toList();
-        int streams = Math.ceilDiv(OPERATIONS, STREAM * SETS.size());
+        List<Integer> stream = IntStream.range(0, length).boxed().toList();
         List<Future<?>> running = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
             for (int i = 0; i < streams; i++) {
                 long seed = SEED + i;
-                running.add(threads.submit(() -> runAll(seed, stream)));
+                running.add(threads.submit(() -> runOne.accept(seed, stream)));
             }
             for (Future<?> run : running) {
                 run.get();
             }
         }
-        assertThat((long) streams * STREAM * SETS.size()).isGreaterThanOrEqualTo(OPERATIONS);
     }
 
     /** Runs one stream under all options. Power is lost in every other stream only; see there. */
@@ -69,17 +95,21 @@ class StoreModelTest {
         RandomOperations operations = new RandomOperations(seed, powerLosses);
         Long first = null;
         for (ModelOptions options : SETS) {
-            long output;
-            try {
-                output = ModelRun.of(newHome(seed, options), operations, numbers);
-            } catch (AssertionError failure) {
-                throw shrunk(operations, options, numbers, failure);
-            }
+            long output = run(operations, options, numbers);
             if (first == null) {
                 first = output;
             } else if (!powerLosses) {
                 assertThat(output).as("seed %d under %s", seed, options).isEqualTo(first);
             }
+        }
+    }
+
+    private static long run(
+            OperationStream operations, ModelOptions options, List<Integer> numbers) {
+        try {
+            return ModelRun.of(newHome(operations.seed(), options), operations, numbers);
+        } catch (AssertionError failure) {
+            throw shrunk(operations, options, numbers, failure);
         }
     }
 
@@ -94,7 +124,7 @@ class StoreModelTest {
     }
 
     private static AssertionError shrunk(
-            RandomOperations operations,
+            OperationStream operations,
             ModelOptions options,
             List<Integer> numbers,
             AssertionError failure) {
@@ -114,7 +144,7 @@ class StoreModelTest {
     }
 
     private static boolean fails(
-            RandomOperations operations, ModelOptions options, List<Integer> numbers) {
+            OperationStream operations, ModelOptions options, List<Integer> numbers) {
         try {
             ModelRun.of(newHome(operations.seed(), options), operations, numbers);
             return false;

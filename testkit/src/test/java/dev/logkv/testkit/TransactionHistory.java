@@ -18,11 +18,15 @@ import dev.logkv.testkit.TransactionModel.Write;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +40,16 @@ final class TransactionHistory {
     private static final int SCANS_MAX = 2;
 
     /** A transaction of the store and one of the model. */
-    private record Pair(Transaction real, TransactionModel.Open model, List<Scans> scans) {}
+    record Pair(Transaction real, TransactionModel.Open model, List<Scans> scans) {}
 
     /** A cursor of the store and one of the model. */
-    private record Scans(Cursor real, TransactionModel.Open.Scan model) {}
+    record Scans(Cursor real, TransactionModel.Open.Scan model) {}
 
+    /** In ascending order; the model knows a key by its index. The last one is only a bound. */
+    private final List<byte[]> keys;
+
+    private final int keyCount;
+    private final @Nullable Consumer<TransactionHistory> extraStep;
     private final SplittableRandom random;
     private final VirtualClock clock = new VirtualClock();
     private final TransactionModel model = new TransactionModel();
@@ -53,10 +62,25 @@ final class TransactionHistory {
     private int conflicts;
 
     TransactionHistory(long seed) {
+        this(
+                seed,
+                IntStream.rangeClosed(0, KEYS).mapToObj(key -> new byte[] {(byte) key}).toList(),
+                null);
+    }
+
+    /**
+     * @param extraStep if not null, runs before each ordinary step
+     */
+    TransactionHistory(
+            long seed, List<byte[]> keys, @Nullable Consumer<TransactionHistory> extraStep) {
+        this.keys = keys;
+        this.keyCount = keys.size() - 1;
+        this.extraStep = extraStep;
         random = new SplittableRandom(seed);
         Options options =
                 Options.builder()
                         .segmentBytes(Options.SEGMENT_BYTES_MIN)
+                        .memoryBudget(1 << 20)
                         .valueSeparationBytes(Options.VALUE_SEPARATION_BYTES_MIN)
                         .build();
         store =
@@ -67,6 +91,24 @@ final class TransactionHistory {
                         seed,
                         clock);
         db = store.db();
+    }
+
+    SplittableRandom random() {
+        return random;
+    }
+
+    VirtualClock clock() {
+        return clock;
+    }
+
+    /** Returns a value that was not used before. */
+    int nextValue() {
+        return ++value;
+    }
+
+    /** Returns a random open transaction, or null if there is none. */
+    @Nullable Pair anyOpen() {
+        return open.isEmpty() ? null : open.get(random.nextInt(open.size()));
     }
 
     int step() {
@@ -89,11 +131,12 @@ final class TransactionHistory {
     void run(int transactions) {
         while (committed + conflicts < transactions) {
             step++;
+            if (extraStep != null) {
+                extraStep.accept(this);
+            }
             int choice = random.nextInt(100);
             if (choice < 15) {
-                Write write = newWrite();
-                db.write(batch -> addTo(batch, write));
-                model.apply(write);
+                write(List.of(newWrite()));
             } else if (choice < 16) {
                 tidyUp();
             } else if (choice < 19) {
@@ -107,7 +150,7 @@ final class TransactionHistory {
             }
         }
         open.forEach(pair -> pair.real().close());
-        assertThat(contentOfStore()).isEqualTo(model.live(clock.millis()));
+        checkStore(0, keyCount, false, keyCount);
         db.close();
     }
 
@@ -119,14 +162,54 @@ final class TransactionHistory {
         }
     }
 
-    private Map<Integer, Integer> contentOfStore() {
-        Map<Integer, Integer> content = new TreeMap<>();
-        try (Cursor cursor = db.scan(Range.all())) {
+    /** Writes a batch outside any transaction. */
+    void write(List<Write> writes) {
+        db.write(batch -> writes.forEach(write -> addTo(batch, write)));
+        writes.forEach(model::apply);
+    }
+
+    void write(Pair pair, Write write) {
+        addTo(pair.real(), write);
+        pair.model().write(write);
+    }
+
+    /** Puts one key by a bulk load. */
+    void load(int key) {
+        int number = nextValue();
+        db.load(load -> load.put(key(key), value(number)));
+        model.apply(new Write.Put(key, number, Long.MAX_VALUE));
+    }
+
+    /** Compares a scan outside any transaction with the model. */
+    void checkStore(int from, int to, boolean reversed, int limit) {
+        List<Map.Entry<Integer, Integer>> found = new ArrayList<>();
+        try (Cursor cursor = db.scan(range(from, to, reversed, limit))) {
             while (cursor.next()) {
-                content.put((int) cursor.key()[0], valueOf(cursor.value()));
+                found.add(entryAt(cursor));
             }
         }
-        return content;
+        NavigableMap<Integer, Integer> live =
+                model.live(clock.millis()).subMap(from, true, to, false);
+        assertThat(found)
+                .isEqualTo(
+                        (reversed ? live.descendingMap() : live)
+                                .entrySet().stream().limit(limit).toList());
+    }
+
+    /** Scans in a transaction to the end of the range or to a conflict, and returns the keys. */
+    List<Integer> read(Pair pair, int from, int to, boolean reversed, int limit) {
+        Scans scans = scan(pair, from, to, reversed, limit);
+        List<Integer> found = new ArrayList<>();
+        for (Integer key = move(pair, scans); key != null; key = move(pair, scans)) {
+            found.add(key);
+        }
+        scans.real().close();
+        return found;
+    }
+
+    void rollBack(Pair pair) {
+        open.remove(pair);
+        pair.real().close();
     }
 
     private void goOn(Pair pair, int choice) {
@@ -134,11 +217,9 @@ final class TransactionHistory {
             assertConflict(() -> pair.real().scan(Range.all()));
             commit(pair);
         } else if (choice < 3) {
-            Write write = newWrite();
-            addTo(pair.real(), write);
-            pair.model().write(write);
+            write(pair, newWrite());
         } else if (choice < 6) {
-            int key = random.nextInt(KEYS);
+            int key = random.nextInt(keyCount);
             Integer expected = pair.model().get(key, clock.millis());
             if (pair.model().isOutdated(clock.millis())) {
                 assertConflict(() -> pair.real().get(key(key)));
@@ -156,31 +237,38 @@ final class TransactionHistory {
     }
 
     private void scan(Pair pair) {
-        int from = random.nextInt(KEYS);
-        int to = random.nextInt(KEYS + 1);
+        int from = random.nextInt(keyCount);
+        int to = random.nextInt(keyCount + 1);
         boolean reversed = random.nextBoolean();
-        int limit = random.nextInt(10) == 0 ? 2 : KEYS;
-        Range range = Range.of(key(from), key(to)).limit(limit);
-        pair.scans()
-                .add(
-                        new Scans(
-                                pair.real().scan(reversed ? range.reversed() : range),
-                                pair.model().scan(from, to, reversed, limit, clock.millis())));
+        int limit = random.nextInt(10) == 0 ? 2 : keyCount;
+        pair.scans().add(scan(pair, from, to, reversed, limit));
     }
 
-    private void move(Pair pair, Scans scans) {
+    private Scans scan(Pair pair, int from, int to, boolean reversed, int limit) {
+        return new Scans(
+                pair.real().scan(range(from, to, reversed, limit)),
+                pair.model().scan(from, to, reversed, limit, clock.millis()));
+    }
+
+    private Range range(int from, int to, boolean reversed, int limit) {
+        Range range = Range.of(key(from), key(to)).limit(limit);
+        return reversed ? range.reversed() : range;
+    }
+
+    /** Returns the next key, or null at the end or after a conflict. */
+    private @Nullable Integer move(Pair pair, Scans scans) {
         Map.@Nullable Entry<Integer, Integer> expected = scans.model().next(clock.millis());
         if (pair.model().isOutdated(clock.millis())) {
             assertConflict(scans.real()::next);
-            return;
+            return null;
         }
-        boolean found = scans.real().next();
-        assertThat(
-                        found
-                                ? Map.entry(
-                                        (int) scans.real().key()[0], valueOf(scans.real().value()))
-                                : null)
-                .isEqualTo(expected);
+        assertThat(scans.real().next() ? entryAt(scans.real()) : null).isEqualTo(expected);
+        return expected == null ? null : expected.getKey();
+    }
+
+    private Map.Entry<Integer, Integer> entryAt(Cursor cursor) {
+        int key = Collections.binarySearch(keys, cursor.key(), Arrays::compareUnsigned);
+        return Map.entry(key, valueOf(cursor.value()));
     }
 
     private static void assertConflict(Runnable action) {
@@ -232,9 +320,9 @@ final class TransactionHistory {
     }
 
     private Write newWrite() {
-        int key = random.nextInt(KEYS);
+        int key = random.nextInt(keyCount);
         return switch (random.nextInt(12)) {
-            case 0 -> new Write.DeleteRange(key, random.nextInt(key + 1, KEYS + 1));
+            case 0 -> new Write.DeleteRange(key, random.nextInt(key + 1, keyCount + 1));
             case 1, 2 -> new Write.Delete(key);
             case 3, 4 -> new Write.Put(key, ++value, clock.millis() + random.nextInt(1, 400));
             default -> new Write.Put(key, ++value, Long.MAX_VALUE);
@@ -257,8 +345,8 @@ final class TransactionHistory {
         }
     }
 
-    private static byte[] key(int key) {
-        return new byte[] {(byte) key};
+    private byte[] key(int key) {
+        return keys.get(key);
     }
 
     /** Some are long enough to stay in the log. */

@@ -3,6 +3,7 @@ package dev.logkv.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Locale;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,12 +21,22 @@ class TransactionHistoryTest {
 
     @Test
     void randomHistories_readAndConflictLikeTheModel() {
+        run(COUNT, OF_ONE_STORE, TransactionHistory::new);
+    }
+
+    /** Fewer, because each transaction makes hundreds of calls. */
+    @Test
+    void deleteHeavyHistories_readAndConflictLikeTheModel() {
+        run(COUNT / 20, OF_ONE_STORE / 10, DeleteHeavyTransactions::history);
+    }
+
+    private static void run(int count, int ofOneStore, LongFunction<TransactionHistory> histories) {
         int committed = 0;
         int conflicts = 0;
-        for (long seed = SEED; committed + conflicts < COUNT; seed++) {
-            TransactionHistory history = new TransactionHistory(seed);
+        for (long seed = SEED; committed + conflicts < count; seed++) {
+            TransactionHistory history = histories.apply(seed);
             try {
-                history.run(OF_ONE_STORE);
+                history.run(ofOneStore);
             } catch (Throwable failure) {
                 throw new AssertionError(
                         "-Dlogkv.transactions.seed=" + seed + " at step " + history.step(),
@@ -39,7 +50,7 @@ class TransactionHistoryTest {
                 "%,d transactions committed, and %,d conflicted\n",
                 committed,
                 conflicts);
-        assertThat(committed).isGreaterThan(COUNT / 3);
-        assertThat(conflicts).isGreaterThan(COUNT / 10);
+        assertThat(committed).isGreaterThan(count / 3);
+        assertThat(conflicts).isGreaterThan(count / 10);
     }
 }

@@ -1,6 +1,7 @@
 package dev.logkv.testkit;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -27,12 +28,16 @@ final class TransactionModel {
     /** Places that were changed, or read; the second exclusive. */
     private record Places(int from, int to) {
 
-        boolean overlaps(Places other) {
-            return Math.max(from, other.from) < Math.min(to, other.to);
+        static Places of(Write write) {
+            return switch (write) {
+                case Write.Put put -> new Places(put.key(), put.key() + 1);
+                case Write.Delete delete -> new Places(delete.key(), delete.key() + 1);
+                case Write.DeleteRange(int from, int to) -> new Places(from, to);
+            };
         }
 
-        Places within(Places other) {
-            return new Places(Math.max(from, other.from), Math.min(to, other.to));
+        void addTo(BitSet keys) {
+            keys.set(from, Math.max(from, to));
         }
     }
 
@@ -58,12 +63,7 @@ final class TransactionModel {
 
     void apply(Write write) {
         apply(entries, write);
-        changes.add(
-                switch (write) {
-                    case Write.Put put -> new Places(put.key(), put.key() + 1);
-                    case Write.Delete delete -> new Places(delete.key(), delete.key() + 1);
-                    case Write.DeleteRange(int from, int to) -> new Places(from, to);
-                });
+        changes.add(Places.of(write));
     }
 
     private static void apply(NavigableMap<Integer, Value> entries, Write write) {
@@ -80,8 +80,8 @@ final class TransactionModel {
     }
 
     /** Returns the live entries. */
-    Map<Integer, Integer> live(long nowMillis) {
-        Map<Integer, Integer> live = new TreeMap<>();
+    NavigableMap<Integer, Integer> live(long nowMillis) {
+        NavigableMap<Integer, Integer> live = new TreeMap<>();
         entries.forEach(
                 (key, value) -> {
                     if (value.expiryMillis() > nowMillis) {
@@ -104,9 +104,9 @@ final class TransactionModel {
         private final NavigableMap<Integer, Value> seen = new TreeMap<>(entries);
 
         /** Where this transaction itself decides what is there. */
-        private final List<Places> own = new ArrayList<>();
+        private final BitSet own = new BitSet();
 
-        private final List<Places> asked = new ArrayList<>();
+        private final BitSet asked = new BitSet();
         private final List<Scan> scans = new ArrayList<>();
         private final List<Write> writes = new ArrayList<>();
         private @Nullable Write following;
@@ -120,16 +120,11 @@ final class TransactionModel {
         void write(Write write) {
             apply(seen, write);
             writes.add(write);
-            own.add(
-                    switch (write) {
-                        case Write.Put put -> new Places(put.key(), put.key() + 1);
-                        case Write.Delete delete -> new Places(delete.key(), delete.key() + 1);
-                        case Write.DeleteRange(int from, int to) -> new Places(from, to);
-                    });
+            Places.of(write).addTo(own);
         }
 
         private boolean isOwn(int key) {
-            return own.stream().anyMatch(new Places(key, key + 1)::overlaps);
+            return own.get(key);
         }
 
         /** Returns whether something has expired that was seen: it can only conflict then. */
@@ -145,7 +140,7 @@ final class TransactionModel {
         /** Returns what lies under a key, or null. Afterwards all may be outdated. */
         @Nullable Integer get(int key, long nowMillis) {
             if (!isOwn(key)) {
-                asked.add(new Places(key, key + 1));
+                asked.set(key);
             }
             Value value = seen.get(key);
             if (value == null || !isLive(key, value, nowMillis)) {
@@ -167,22 +162,15 @@ final class TransactionModel {
             if (isOutdated(nowMillis)) {
                 return Outcome.CONFLICTS;
             }
-            if (writes.isEmpty() || !isAnyChanged(0, Integer.MAX_VALUE)) {
+            BitSet stale = new BitSet();
+            changes.subList(begun, changes.size()).forEach(change -> change.addTo(stale));
+            stale.and(asked);
+            if (writes.isEmpty() || stale.isEmpty()) {
                 return Outcome.COMMITS;
             }
             Set<Integer> keys = new HashSet<>(before);
             keys.addAll(live(nowMillis).keySet());
-            return keys.stream().anyMatch(key -> isAnyChanged(key, key + 1))
-                    ? Outcome.CONFLICTS
-                    : Outcome.EITHER;
-        }
-
-        /** Returns whether a place of a range was asked for and has been changed. */
-        private boolean isAnyChanged(int from, int to) {
-            Places range = new Places(from, to);
-            return changes.subList(begun, changes.size()).stream()
-                    .map(change -> change.within(range))
-                    .anyMatch(change -> asked.stream().anyMatch(change::overlaps));
+            return keys.stream().anyMatch(stale::get) ? Outcome.CONFLICTS : Outcome.EITHER;
         }
 
         /** Says that another write comes right after this, whether it is committed or not. */
@@ -206,7 +194,7 @@ final class TransactionModel {
             private final Places range;
             private final boolean reversed;
             private final Iterator<Map.Entry<Integer, Value>> entries;
-            private final List<Places> ownThen = List.copyOf(own);
+            private final BitSet ownThen = (BitSet) own.clone();
             private int left;
             private boolean isStarted;
             private boolean isExhausted;
@@ -235,8 +223,7 @@ final class TransactionModel {
                     Map.Entry<Integer, Value> entry = entries.next();
                     last = entry.getKey();
                     long expiry = entry.getValue().expiryMillis();
-                    boolean isOwn = ownThen.stream().anyMatch(new Places(last, last + 1)::overlaps);
-                    if (!isOwn || expiry > nowMillis) {
+                    if (!ownThen.get(last) || expiry > nowMillis) {
                         expiryMillis = Math.min(expiryMillis, expiry);
                         left--;
                         return Map.entry(last, entry.getValue().value());
@@ -248,12 +235,9 @@ final class TransactionModel {
 
             private void addAsked() {
                 if (isExhausted) {
-                    asked.add(range);
+                    range.addTo(asked);
                 } else if (isStarted) {
-                    asked.add(
-                            reversed
-                                    ? new Places(last, range.to())
-                                    : new Places(range.from(), last + 1));
+                    asked.set(reversed ? last : range.from(), reversed ? range.to() : last + 1);
                 }
             }
         }
