@@ -16,5 +16,14 @@ public enum Capability {
     SYNC,
 
     /** Reads and writes as one step, whatever other threads do. */
-    TRANSACTION
+    TRANSACTION,
+
+    /** Reads and deletes the entries between two keys. */
+    RANGES,
+
+    /** Keeps a snapshot open for any number of writes. */
+    SNAPSHOT,
+
+    /** Is LogKV, and offers its whole API: buckets, expiry, maps, long transactions. */
+    LOGKV_API
 }

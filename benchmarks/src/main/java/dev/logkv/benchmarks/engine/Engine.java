@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.engine;
 
+import dev.logkv.LogKV;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -47,6 +48,35 @@ public interface Engine extends AutoCloseable {
     default EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         throw new UnsupportedOperationException("no order");
     }
+
+    /**
+     * Copies the keys and values of up to {@code limit} entries from {@code from}, inclusive, to
+     * {@code to}, exclusive. Needs {@link Capability#RANGES}.
+     *
+     * @param reversed whether to start at the high end of the range
+     * @return the last key that was read, or null if the range is empty
+     */
+    default byte @Nullable [] readRange(byte[] from, byte[] to, boolean reversed, int limit) {
+        throw new UnsupportedOperationException("no ranges");
+    }
+
+    /** Atomically deletes a range as in {@link #readRange}. Needs {@link Capability#RANGES}. */
+    default void deleteRange(byte[] from, byte[] to) {
+        throw new UnsupportedOperationException("no ranges");
+    }
+
+    /** Takes a snapshot. Needs {@link Capability#SNAPSHOT}. */
+    default EngineSnapshot snapshot() {
+        throw new UnsupportedOperationException("no snapshots");
+    }
+
+    /** Returns the store itself. Needs {@link Capability#LOGKV_API}. */
+    default LogKV logkv() {
+        throw new UnsupportedOperationException("not LogKV");
+    }
+
+    /** Flushes the memtables to tables, if the engine has any, and waits for that. */
+    default void flush() {}
 
     /**
      * Copies the store as it is now into a directory that exists and is empty, while others write.

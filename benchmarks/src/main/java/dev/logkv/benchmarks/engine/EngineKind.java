@@ -41,6 +41,11 @@ public interface EngineKind {
         return false;
     }
 
+    /** Returns whether this takes part only in the application shapes. */
+    default boolean isForShapes() {
+        return false;
+    }
+
     /**
      * Returns whether this is no store, but shows what the machine gives at most. It takes part
      * where {@code Family.hasLimit} says so.

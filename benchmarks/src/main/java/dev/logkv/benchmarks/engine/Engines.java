@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.engine;
 
 import dev.logkv.LogKV;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -14,7 +15,7 @@ public final class Engines {
     /** Returns all of them. */
     public static List<EngineKind> all() {
         var kinds = new ArrayList<EngineKind>();
-        kinds.add(new LogKVKind());
+        kinds.add(logkv(LogKVEngine.WATCH));
         ServiceLoader.load(EngineKind.class).forEach(kinds::add);
         kinds.add(new LimitKind());
         return List.copyOf(kinds);
@@ -34,6 +35,16 @@ public final class Engines {
 
     /** Opens LogKV as programs do that set nothing. */
     public static Engine logkvWithDefaults(Path directory) {
-        return new LogKVEngine(LogKV.open(directory), directory);
+        return of(LogKV.open(directory), directory);
+    }
+
+    /** Adapts a LogKV store that is open in a directory. Closing the engine closes the store. */
+    public static Engine of(LogKV db, Path directory) {
+        return new LogKVEngine(db, directory, LogKVEngine.WATCH);
+    }
+
+    /** Returns LogKV, whose {@link Engine#settle} returns after it has been idle for this long. */
+    public static EngineKind logkv(Duration watch) {
+        return new LogKVKind(watch);
     }
 }

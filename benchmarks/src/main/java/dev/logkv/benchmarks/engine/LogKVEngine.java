@@ -4,8 +4,10 @@ import dev.logkv.Backup;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -17,17 +19,17 @@ final class LogKVEngine implements Engine {
 
     private static final long LOOK_NANOS = 20_000_000;
 
-    /**
-     * Looks in a row that have to find nothing under way: one task may be about to wake another.
-     */
-    private static final int LOOKS_AT_REST = 75;
+    /** How long a store must stay idle to count as settled: one task may soon wake another. */
+    static final Duration WATCH = Duration.ofMillis(1_500);
 
     private final LogKV db;
     private final Path directory;
+    private final long looksAtRest;
 
-    LogKVEngine(LogKV db, Path directory) {
+    LogKVEngine(LogKV db, Path directory, Duration watch) {
         this.db = db;
         this.directory = directory;
+        this.looksAtRest = Math.ceilDiv(watch.toNanos(), LOOK_NANOS);
     }
 
     @Override
@@ -71,6 +73,47 @@ final class LogKVEngine implements Engine {
     }
 
     @Override
+    public byte @Nullable [] readRange(byte[] from, byte[] to, boolean reversed, int limit) {
+        return readAll(db.scan(range(from, to, reversed, limit)));
+    }
+
+    private static Range range(byte[] from, byte[] to, boolean reversed, int limit) {
+        Range range = Range.of(from, to);
+        return (reversed ? range.reversed() : range).limit(limit);
+    }
+
+    private static byte @Nullable [] readAll(Cursor cursor) {
+        try (cursor) {
+            byte[] last = null;
+            while (cursor.next()) {
+                last = cursor.key();
+                cursor.value();
+            }
+            return last;
+        }
+    }
+
+    @Override
+    public void deleteRange(byte[] from, byte[] to) {
+        db.deleteRange(Range.of(from, to));
+    }
+
+    @Override
+    public EngineSnapshot snapshot() {
+        return new SnapshotReads(db.snapshot());
+    }
+
+    @Override
+    public LogKV logkv() {
+        return db;
+    }
+
+    @Override
+    public void flush() {
+        db.flush();
+    }
+
+    @Override
     public long copy(Path target) {
         return db.checkpoint(target).syncDuration().toNanos();
     }
@@ -82,13 +125,13 @@ final class LogKVEngine implements Engine {
 
     @Override
     public double watchSeconds() {
-        return LOOKS_AT_REST * LOOK_NANOS / 1e9;
+        return looksAtRest * LOOK_NANOS / 1e9;
     }
 
     @Override
     public void settle() {
         int atRest = 0;
-        while (atRest < LOOKS_AT_REST) {
+        while (atRest < looksAtRest) {
             Stats stats = db.stats();
             boolean working =
                     stats.tree().debt() > 0
@@ -101,6 +144,24 @@ final class LogKVEngine implements Engine {
     @Override
     public void close() {
         db.close();
+    }
+
+    private record SnapshotReads(Snapshot snapshot) implements EngineSnapshot {
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return snapshot.get(key);
+        }
+
+        @Override
+        public byte @Nullable [] readRange(byte[] from, byte[] to, boolean reversed, int limit) {
+            return readAll(snapshot.scan(range(from, to, reversed, limit)));
+        }
+
+        @Override
+        public void close() {
+            snapshot.close();
+        }
     }
 
     private record Scan(Cursor cursor) implements EntryCursor {

@@ -12,6 +12,12 @@ import java.util.Set;
 /** LogKV with its defaults, and without any flag of the JVM. */
 final class LogKVKind implements EngineKind {
 
+    private final Duration watch;
+
+    LogKVKind(Duration watch) {
+        this.watch = watch;
+    }
+
     @Override
     public String name() {
         return "logkv";
@@ -61,6 +67,6 @@ final class LogKVKind implements EngineKind {
                         .syncInterval(Duration.ZERO)
                         .durability(scale.synced() ? Durability.SYNC : Durability.BUFFERED)
                         .build();
-        return new LogKVEngine(LogKV.open(directory, options), directory);
+        return new LogKVEngine(LogKV.open(directory, options), directory, watch);
     }
 }

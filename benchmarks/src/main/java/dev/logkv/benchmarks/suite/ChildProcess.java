@@ -4,6 +4,7 @@ import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.workload.Family;
 import dev.logkv.benchmarks.workload.Measured;
 import dev.logkv.benchmarks.workload.Plan;
+import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,6 +136,7 @@ final class ChildProcess {
                 (300
                         + plan.limitSeconds() * (4 + 2 * family.workloads().size())
                         + plan.restSeconds() * family.workloads().size()
+                        + 4 * plan.shapes().cpuSeconds() * family.workloads().size()
                         + 2 * plan.sustainedSeconds());
     }
 
@@ -177,6 +179,7 @@ final class ChildProcess {
                 plan.restSeconds(),
                 plan.memoryLimitBytes() / 4,
                 plan.memoryLimitBytes(),
+                plan.shapes(),
                 plan.workloads());
     }
 

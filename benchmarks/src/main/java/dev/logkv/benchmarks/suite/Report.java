@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Setting;
+import dev.logkv.benchmarks.shape.Shapes;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
 import dev.logkv.benchmarks.workload.Measured;
@@ -57,6 +58,7 @@ final class Report {
         page.section("Latencies, microseconds: p50 / p99 / p99.9 / longest");
         page.paragraph("Of scans, for 64 entries at a time.");
         page.table(perEngine(this::latencyCell));
+        new ShapeTable(results, request.plan().shapes(), request.engines()).addTo(page);
         page.section("What else was measured");
         page.table(figures());
         page.section("Pictures");
@@ -160,6 +162,9 @@ final class Report {
         request.engines().forEach(kind -> head.add(kind.title()));
         rows.add(head);
         for (String workload : Families.workloads()) {
+            if (Shapes.names().contains(workload)) {
+                continue; // they have their own table
+            }
             var names = new TreeSet<String>();
             for (EngineKind kind : request.engines()) {
                 results.of(kind.name(), workload).forEach(m -> names.addAll(m.figures().keySet()));
@@ -223,7 +228,7 @@ final class Report {
     }
 
     /** Three digits that count, no more. */
-    private static String number(double value) {
+    static String number(double value) {
         if (value == 0) {
             return "0";
         }

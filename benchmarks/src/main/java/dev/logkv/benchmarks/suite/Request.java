@@ -2,8 +2,10 @@ package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
+import dev.logkv.benchmarks.shape.Shapes;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Plan;
+import dev.logkv.benchmarks.workload.ShapePlan;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ record Request(
             quick               500,000 entries, one round, the main workloads
             full                4,000,000 entries, three rounds, everything
             --engines A,B       which take part: %s
-            --workloads A,B     which are measured: %s
+            --workloads A,B     which are measured; "shapes" stands for all application shapes: %s
             --entries N         how many entries a store gets
             --operations N      how many reads or mixed operations a workload does
             --rounds N          how often each engine takes its turn
@@ -40,6 +42,8 @@ record Request(
             --seconds N         how long one workload may take; six times that to fill a store
             --sustained N       seconds of the sustained overwrite
             --rest N            seconds that a store is left alone before its space is measured
+            --steps SMALL,LARGE steps of the two runs of an application shape, 20000,2000000
+            --cpu-seconds N     CPU time after which the large run of a shape stops, 20
             --memory-limit MIB  what a process may take in the workloads larger than memory
             --heap SIZE         heap of every JVM, 2g
             --seed N            what keys, values and picks follow from
@@ -96,9 +100,8 @@ record Request(
                         Double.parseDouble(take(given, "rest", quick ? "0" : "12")),
                         MEMORY_BYTES,
                         Long.parseLong(take(given, "memory-limit", "1024")) << 20,
-                        workloads.equals("all")
-                                ? Families.workloads()
-                                : known("workload", workloads, Families.workloads()));
+                        shapePlan(given),
+                        workloads(workloads));
         String engines = take(given, "engines", "all");
         List<EngineKind> kinds =
                 engines.equals("all")
@@ -144,14 +147,33 @@ record Request(
         return value == null ? otherwise : value;
     }
 
-    private static List<String> known(String what, String names, List<String> all) {
-        List<String> list = List.of(names.split(","));
-        for (String name : list) {
-            if (!all.contains(name)) {
+    private static ShapePlan shapePlan(Map<String, String> given) {
+        String[] steps = take(given, "steps", "20000,2000000").split(",");
+        if (steps.length != 2) {
+            throw new IllegalArgumentException("--steps takes two numbers: SMALL,LARGE");
+        }
+        return new ShapePlan(
+                Integer.parseInt(steps[0]),
+                Integer.parseInt(steps[1]),
+                Double.parseDouble(take(given, "cpu-seconds", "20")));
+    }
+
+    private static List<String> workloads(String names) {
+        List<String> all = Families.workloads();
+        if (names.equals("all")) {
+            return all;
+        }
+        var workloads = new ArrayList<String>();
+        for (String name : names.split(",")) {
+            if (name.equals("shapes")) {
+                workloads.addAll(Shapes.names());
+            } else if (all.contains(name)) {
+                workloads.add(name);
+            } else {
                 throw new IllegalArgumentException(
-                        "%s %s, one of %s".formatted(what, name, String.join(", ", all)));
+                        "workload %s, one of %s".formatted(name, String.join(", ", all)));
             }
         }
-        return list;
+        return workloads;
     }
 }

@@ -2,8 +2,10 @@ package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.EngineKind;
+import dev.logkv.benchmarks.workload.ApplicationShapes;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
+import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -121,6 +123,7 @@ public final class Suite {
         return kind.capabilities().containsAll(family.needs())
                 && family.valueBytes() >= kind.valueBytesMin()
                 && (!kind.isLimit() || family.hasLimit())
+                && (!kind.isForShapes() || family instanceof ApplicationShapes)
                 && (!kind.isForTransactions() || family.needs().contains(Capability.TRANSACTION));
     }
 

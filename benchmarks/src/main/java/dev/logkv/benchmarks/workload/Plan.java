@@ -17,6 +17,7 @@ import java.util.List;
  * @param memoryBytes what caches and buffers of an engine may take
  * @param memoryLimitBytes what a process may take, page cache included, in the workloads that are
  *     larger than memory
+ * @param shapes the sizes of the application shapes
  * @param workloads which ones are measured
  */
 public record Plan(
@@ -29,6 +30,7 @@ public record Plan(
         double restSeconds,
         long memoryBytes,
         long memoryLimitBytes,
+        ShapePlan shapes,
         List<String> workloads) {
 
     /** The bytes of a value unless a workload has others. */

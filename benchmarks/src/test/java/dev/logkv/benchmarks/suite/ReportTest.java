@@ -2,6 +2,8 @@ package dev.logkv.benchmarks.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.benchmarks.shape.Shapes;
+import dev.logkv.benchmarks.workload.ApplicationShapes;
 import dev.logkv.benchmarks.workload.Measured;
 import java.io.StringReader;
 import java.util.List;
@@ -44,6 +46,48 @@ class ReportTest {
                 "rocksdb", measured("overwrite", 50).with(Map.of(Measured.FILLED, 0.5), List.of()));
 
         assertThat(new Targets(results).ratios().get(1).get(1)).isEqualTo("12.00 of 12.0 \\*\\*");
+    }
+
+    @Test
+    void shapes_cutRunShowsItsSteps_missingShapeShowsDashes() {
+        Request request =
+                Request.parse(
+                        List.of(
+                                "--engines",
+                                "logkv,limit",
+                                "--workloads",
+                                "shapes",
+                                "--steps",
+                                "10,5000"));
+        addShape("logkv", "queue", 2.5, 5_000);
+        addShape("logkv", "take-first", 3, 5_000);
+        addShape("limit", "queue", 400, 1_280);
+
+        var table = new ShapeTable(results, request.plan().shapes(), request.engines());
+
+        assertThat(request.plan().workloads()).isEqualTo(Shapes.names());
+        assertThat(table.rows().subList(1, table.rows().size()))
+                .containsExactly(
+                        List.of("queue", "2.00", "2.50", "1.25", "2.00", "400 (1,280)", "200"),
+                        List.of("take-first", "2.00", "3.00", "1.50", "-", "-", "-"));
+    }
+
+    private void addShape(String engine, String shape, double largeMicros, double largeSteps) {
+        results.add(
+                engine,
+                Measured.figures(
+                        shape,
+                        Map.of(
+                                ApplicationShapes.SMALL_MICROS,
+                                2.0,
+                                ApplicationShapes.SMALL_STEPS,
+                                10.0,
+                                ApplicationShapes.LARGE_MICROS,
+                                largeMicros,
+                                ApplicationShapes.LARGE_STEPS,
+                                largeSteps,
+                                ApplicationShapes.GROWTH,
+                                largeMicros / 2)));
     }
 
     @Test

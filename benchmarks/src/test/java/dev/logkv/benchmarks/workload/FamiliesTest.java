@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,34 +23,37 @@ class FamiliesTest {
 
     private static final int ENTRIES = 2_000;
 
+    /** No figure is judged here, so a store need not stay idle for long to count as settled. */
+    private static final Duration WATCH = Duration.ofMillis(20);
+
     @ParameterizedTest
     @MethodSource("families")
     void family_logkv_reportsAllItsWorkloads(String name, @TempDir Path directory) {
-        reportsAllItsWorkloads("logkv", name, directory);
+        reportsAllItsWorkloads(Engines.logkv(WATCH), name, directory);
     }
 
     @ParameterizedTest
     @MethodSource("familiesWithLimit")
     void family_limit_reportsAllItsWorkloads(String name, @TempDir Path directory) {
-        reportsAllItsWorkloads("limit", name, directory);
+        reportsAllItsWorkloads(Engines.named("limit"), name, directory);
     }
 
-    private static void reportsAllItsWorkloads(String engine, String name, Path directory) {
+    private static void reportsAllItsWorkloads(EngineKind kind, String name, Path directory) {
         Family family = Families.named(name);
         var plan =
                 new Plan(
                         ENTRIES,
                         ENTRIES,
                         1,
-                        0.01,
+                        0.0001,
                         60,
                         0.05,
                         0.01,
                         64 << 20,
                         64 << 10,
+                        new ShapePlan(150, 500, 60),
                         family.workloads());
         var measured = new ArrayList<Measured>();
-        EngineKind kind = Engines.named(engine);
 
         for (int step = 0; step < family.steps(); step++) {
             family.run(new Session(kind, directory, plan, measured::add), step);

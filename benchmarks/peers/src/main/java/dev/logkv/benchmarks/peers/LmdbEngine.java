@@ -141,7 +141,7 @@ final class LmdbEngine implements Engine {
         if (from == null) {
             found = reversed ? cursor.last() : cursor.first();
         } else {
-            found = cursor.get(buffers.get().key(from), GetOp.MDB_SET_RANGE);
+            found = seek(cursor, from);
             if (reversed && !found) {
                 found = cursor.last();
             } else if (reversed && !Arrays.equals(copy(cursor.key().duplicate()), from)) {
@@ -149,6 +149,54 @@ final class LmdbEngine implements Engine {
             }
         }
         return new Scan(reader, cursor, found, reversed);
+    }
+
+    @Override
+    public byte @Nullable [] readRange(byte[] from, byte[] to, boolean reversed, int limit) {
+        Txn<ByteBuffer> reader = readers.get();
+        reader.renew();
+        try (Cursor<ByteBuffer> cursor = dbi.openCursor(reader)) {
+            boolean found = seek(cursor, reversed ? to : from);
+            if (reversed) {
+                found = found ? cursor.prev() : cursor.last();
+            }
+            byte[] last = null;
+            for (int left = limit; found; ) {
+                byte[] key = copy(cursor.key());
+                if (reversed ? isBelow(key, from) : !isBelow(key, to)) {
+                    break;
+                }
+                copy(cursor.val());
+                last = key;
+                found = --left > 0 && (reversed ? cursor.prev() : cursor.next());
+            }
+            return last;
+        } finally {
+            reader.reset();
+        }
+    }
+
+    @Override
+    public void deleteRange(byte[] from, byte[] to) {
+        try (Txn<ByteBuffer> txn = env.txnWrite()) {
+            try (Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
+                boolean found = seek(cursor, from);
+                while (found && isBelow(copy(cursor.key()), to)) {
+                    cursor.delete();
+                    found = cursor.next();
+                }
+            }
+            txn.commit();
+        }
+    }
+
+    /** Moves to the first entry at or after a key, and returns whether there is one. */
+    private boolean seek(Cursor<ByteBuffer> cursor, byte[] key) {
+        return cursor.get(buffers.get().key(key), GetOp.MDB_SET_RANGE);
+    }
+
+    private static boolean isBelow(byte[] key, byte[] bound) {
+        return Arrays.compareUnsigned(key, bound) < 0;
     }
 
     @Override

@@ -25,7 +25,8 @@ public final class LmdbKind implements EngineKind {
 
     @Override
     public Set<Capability> capabilities() {
-        return EnumSet.allOf(Capability.class);
+        // No snapshots: while a read transaction is open, every write makes the file grow.
+        return EnumSet.complementOf(EnumSet.of(Capability.SNAPSHOT, Capability.LOGKV_API));
     }
 
     @Override

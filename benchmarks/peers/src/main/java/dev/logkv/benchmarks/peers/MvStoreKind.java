@@ -25,7 +25,8 @@ public final class MvStoreKind implements EngineKind {
 
     @Override
     public Set<Capability> capabilities() {
-        return EnumSet.allOf(Capability.class);
+        return EnumSet.complementOf(
+                EnumSet.of(Capability.RANGES, Capability.SNAPSHOT, Capability.LOGKV_API));
     }
 
     @Override

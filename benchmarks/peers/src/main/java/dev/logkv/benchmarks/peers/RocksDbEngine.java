@@ -1,6 +1,7 @@
 package dev.logkv.benchmarks.peers;
 
 import dev.logkv.benchmarks.engine.Engine;
+import dev.logkv.benchmarks.engine.EngineSnapshot;
 import dev.logkv.benchmarks.engine.EntryCursor;
 import dev.logkv.benchmarks.engine.Scale;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BackupEngine;
 import org.rocksdb.BackupEngineOptions;
@@ -16,6 +18,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -63,6 +66,14 @@ class RocksDbEngine implements Engine {
     }
 
     RocksDbEngine(Path directory, Scale scale, boolean blobs, Opener<?> opener) {
+        this(directory, scale, blobs, opener, Options::new);
+    }
+
+    /**
+     * @param base makes the options to which the common settings are added
+     */
+    RocksDbEngine(
+            Path directory, Scale scale, boolean blobs, Opener<?> opener, Supplier<Options> base) {
         RocksDB.loadLibrary();
         LRUCache cache = own(new LRUCache(scale.memoryBytes()));
         BloomFilter filter = own(new BloomFilter(10));
@@ -74,7 +85,7 @@ class RocksDbEngine implements Engine {
                         .setCacheIndexAndFilterBlocks(true)
                         .setPinL0FilterAndIndexBlocksInCache(true);
         Options options =
-                own(new Options())
+                own(base.get())
                         .setCreateIfMissing(true)
                         .setTableFormatConfig(table)
                         .setCompressionType(CompressionType.NO_COMPRESSION)
@@ -125,6 +136,10 @@ class RocksDbEngine implements Engine {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
+        return get(db, reads, key);
+    }
+
+    static byte @Nullable [] get(RocksDB db, ReadOptions reads, byte[] key) {
         try {
             return db.get(reads, key);
         } catch (RocksDBException e) {
@@ -156,6 +171,34 @@ class RocksDbEngine implements Engine {
     @Override
     public EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         return new Scan(db.newIterator(reads), from, reversed);
+    }
+
+    @Override
+    public byte @Nullable [] readRange(byte[] from, byte[] to, boolean reversed, int limit) {
+        return RocksDbRanges.read(db, reads, from, to, reversed, limit);
+    }
+
+    @Override
+    public void deleteRange(byte[] from, byte[] to) {
+        try {
+            db.deleteRange(writes, from, to);
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public EngineSnapshot snapshot() {
+        return new RocksDbSnapshot(db);
+    }
+
+    @Override
+    public void flush() {
+        try (FlushOptions options = new FlushOptions()) {
+            db.flush(options.setWaitForFlush(true));
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override

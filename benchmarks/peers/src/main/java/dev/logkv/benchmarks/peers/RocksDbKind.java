@@ -25,7 +25,7 @@ public class RocksDbKind implements EngineKind {
 
     @Override
     public Set<Capability> capabilities() {
-        return EnumSet.complementOf(EnumSet.of(Capability.TRANSACTION));
+        return EnumSet.complementOf(EnumSet.of(Capability.TRANSACTION, Capability.LOGKV_API));
     }
 
     @Override
@@ -50,6 +50,9 @@ public class RocksDbKind implements EngineKind {
                 new Setting("levelCompactionDynamicLevelBytes", "its tuning guide: less space"),
                 new Setting("maxBackgroundJobs = cores, at least 2", "its tuning guide"),
                 new Setting("no compression", "values do not compress; LogKV has none by default"),
+                new Setting(
+                        "iterate_lower_bound, iterate_upper_bound in application shapes",
+                        "keeps a scan away from tombstones outside its range"),
                 new Setting("WriteOptions.sync for synced puts only", "rule of the comparison"));
     }
 

@@ -22,7 +22,7 @@ public final class RocksDbOptimisticKind extends RocksDbKind {
 
     @Override
     public Set<Capability> capabilities() {
-        return EnumSet.allOf(Capability.class);
+        return EnumSet.complementOf(EnumSet.of(Capability.LOGKV_API));
     }
 
     @Override

@@ -1,4 +1,4 @@
-package dev.logkv.benchmarks.suite;
+package dev.logkv.benchmarks.workload;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,11 +7,12 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** Directories with all that is in them. */
-final class Trees {
+public final class Trees {
 
     private Trees() {}
 
-    static void delete(Path directory) throws IOException {
+    /** Deletes a directory recursively, if it exists. */
+    public static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
