@@ -482,8 +482,8 @@ final class SeededBugs {
                 SeededBug.of(
                         "ranges that a transaction has deleted show through",
                         "store/OwnWrites.java",
-                        "deletion.to(), Long.MAX_VALUE",
-                        "deletion.to(), 1",
+                        "hide(place, end);",
+                        "hide(place, place.successor());",
                         "transactions"));
     }
 

@@ -153,7 +153,7 @@ final class StoreRepair {
                     add(
                             memtable.cursor(Long.MAX_VALUE),
                             0,
-                            memtable.rangeDeletions(Long.MAX_VALUE).all());
+                            memtable.rangeDeletions().between(0, Long.MAX_VALUE));
                 }
                 write(inventory.isAsFound());
             }

@@ -43,6 +43,21 @@ public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey>
                 Bytes.copy(operation.bytes(), operation.keyOffset(), operation.keyBytes()));
     }
 
+    /** Returns the bound that a scan crosses right before it reaches the key of an operation. */
+    public static BucketKey boundBefore(Operation operation, boolean reversed) {
+        return reversed ? of(operation).successor() : of(operation);
+    }
+
+    /** Returns the next place after this one. Its key may be one byte too long to be stored. */
+    public BucketKey successor() {
+        return new BucketKey(bucket, Arrays.copyOf(key, key.length + 1));
+    }
+
+    /** Returns whether a scan at an operation has yet to cross this as a bound. */
+    public boolean isAheadOf(Operation operation, boolean reversed) {
+        return (compareTo(operation) > 0) != reversed;
+    }
+
     /** Returns the earlier of two places, of which null is the one after all others. */
     public static @Nullable BucketKey earlier(@Nullable BucketKey left, @Nullable BucketKey right) {
         if (left == null || right == null) {

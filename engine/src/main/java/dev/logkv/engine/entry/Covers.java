@@ -60,6 +60,18 @@ final class Covers {
     }
 
     long newest(int bucket, byte[] key, long sequenceMax) {
+        return newest(stretchOf(bucket, key), sequenceMax);
+    }
+
+    /** Answers a query whose key some deletion covers, if only one that is too new. */
+    void search(CoverQuery query) {
+        int stretch = stretchOf(query.key().bucket(), query.key().key());
+        query.mayChangeAt(bounds[stretch]);
+        query.mayChangeAt(bounds[stretch + 1]);
+        query.found(newest(stretch, query.sequenceMax()));
+    }
+
+    private int stretchOf(int bucket, byte[] key) {
         int low = 0;
         int high = bounds.length;
         while (low < high) {
@@ -70,7 +82,7 @@ final class Covers {
                 high = middle;
             }
         }
-        return newest(low - 1, sequenceMax);
+        return low - 1;
     }
 
     /** As above, for a key that lies in native memory. */

@@ -81,6 +81,10 @@ final class Fragments {
         return starts.length;
     }
 
+    RangeDeletion get(int index) {
+        return new RangeDeletion(starts[index], ends[index], sequences[index]);
+    }
+
     /** Returns the first place of a piece. */
     BucketKey start(int index) {
         return starts[index];
@@ -123,30 +127,5 @@ final class Fragments {
             }
         }
         return low - 1;
-    }
-
-    /**
-     * Returns the end of the stretch that a piece belongs to: of the pieces from it on that meet
-     * without a gap and are newer than a sequence number.
-     */
-    BucketKey stretchEnd(int index, long newerThan) {
-        int last = index;
-        while (last + 1 < starts.length
-                && sequences[last + 1] > newerThan
-                && starts[last + 1].equals(ends[last])) {
-            last++;
-        }
-        return ends[last];
-    }
-
-    /** Returns the start of the stretch that a piece belongs to; see {@link #stretchEnd}. */
-    BucketKey stretchStart(int index, long newerThan) {
-        int first = index;
-        while (first > 0
-                && sequences[first - 1] > newerThan
-                && ends[first - 1].equals(starts[first])) {
-            first--;
-        }
-        return starts[first];
     }
 }

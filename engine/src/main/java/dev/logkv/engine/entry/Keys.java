@@ -114,8 +114,14 @@ public final class Keys {
      * right.
      */
     public static int compare(MemorySegment left, long leftOffset, int leftLength, byte[] right) {
+        return compare(left, leftOffset, leftLength, right, 0);
+    }
+
+    /** Does the same for keys whose first bytes are known to be equal. */
+    public static int compare(
+            MemorySegment left, long leftOffset, int leftLength, byte[] right, int equalBytes) {
         int length = Math.min(leftLength, right.length);
-        int at = 0;
+        int at = equalBytes;
         for (; at + Long.BYTES <= length; at += Long.BYTES) {
             long leftWord = left.get(Layouts.U64, leftOffset + at);
             long rightWord = (long) Layouts.U64_IN_ARRAY.get(right, at);

@@ -1,11 +1,12 @@
 package dev.logkv.engine.entry;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks over several sources as if they were one, in internal order or in its reverse. Sources are
- * memtables, sorted parts of one memtable, and tables. The cursor shows all versions of a key. No
- * two sources have the same sequence number on a key.
+ * memtables and tables. The cursor shows all versions of a key. No two sources have the same
+ * sequence number on a key.
  *
  * <p><b>How.</b> The sources that are not at their end form a binary heap, with the next operation
  * at the top. A step moves the top source and lets it sink to its new place. The top source mostly
@@ -25,7 +26,12 @@ import java.util.List;
  */
 public final class MergingCursor implements EntryCursor {
 
+    private static final Operation UNSTARTED = new Operation();
+
     private final boolean reversed;
+
+    /** In the given order; null for those that are at their end. */
+    private final @Nullable Source[] sources;
 
     /** The sources that are not at their end; none comes after its children 2i+1 and 2i+2. */
     private final Source[] heap;
@@ -37,11 +43,13 @@ public final class MergingCursor implements EntryCursor {
 
     private boolean started;
 
-    private MergingCursor(List<? extends EntryCursor> sources, boolean reversed) {
+    private MergingCursor(@Nullable EntryCursor[] cursors, boolean reversed) {
         this.reversed = reversed;
-        this.heap = new Source[sources.size()];
-        for (int i = 0; i < heap.length; i++) {
-            heap[i] = new Source(sources.get(i));
+        this.sources = new Source[cursors.length];
+        this.heap = new Source[cursors.length];
+        for (int i = 0; i < cursors.length; i++) {
+            EntryCursor cursor = cursors[i];
+            sources[i] = cursor == null ? null : new Source(cursor, i);
         }
     }
 
@@ -52,7 +60,50 @@ public final class MergingCursor implements EntryCursor {
      * @param reversed whether that is the reverse of internal order
      */
     public static EntryCursor of(List<? extends EntryCursor> sources, boolean reversed) {
-        return sources.size() == 1 ? sources.getFirst() : new MergingCursor(sources, reversed);
+        return sources.size() == 1
+                ? sources.getFirst()
+                : new MergingCursor(sources.toArray(EntryCursor[]::new), reversed);
+    }
+
+    /**
+     * Returns a cursor that can {@link #skip}.
+     *
+     * @param sources newest first; null stands for an empty one
+     */
+    public static MergingCursor ofSkipping(@Nullable SkippingCursor[] sources, boolean reversed) {
+        return new MergingCursor(sources, reversed);
+    }
+
+    /**
+     * Skips operations up to a bound, as {@link SkippingCursor#skip} does. A source skips only as
+     * far as all older ones did, so a tombstone is never skipped without what it shadows.
+     *
+     * @param firstHidden the sources from this one on skip whatever their sequence numbers
+     * @return whether the cursor is at an operation
+     */
+    public boolean skip(BucketKey bound, long upTo, int firstHidden) {
+        BucketKey reached = bound;
+        size = 0;
+        for (int i = sources.length - 1; i >= 0; i--) {
+            Source source = sources[i];
+            if (source == null) {
+                continue;
+            }
+            if (!started || reached.isAheadOf(source.operation(), reversed)) {
+                SkippingCursor cursor = (SkippingCursor) source.cursor;
+                if (!cursor.skip(reached, i >= firstHidden ? Long.MAX_VALUE : upTo)) {
+                    sources[i] = null;
+                    continue;
+                }
+                source.load();
+                if (i > 0 && reached.isAheadOf(source.operation(), reversed)) {
+                    reached = BucketKey.boundBefore(source.operation(), reversed);
+                }
+            }
+            heap[size++] = source;
+        }
+        heapify();
+        return size > 0;
     }
 
     @Override
@@ -67,7 +118,7 @@ public final class MergingCursor implements EntryCursor {
 
     @Override
     public Operation operation() {
-        return heap[0].operation;
+        return size == 1 ? heap[0].operation() : heap[0].operation;
     }
 
     @Override
@@ -76,12 +127,26 @@ public final class MergingCursor implements EntryCursor {
     }
 
     private void start() {
-        started = true;
-        for (Source source : heap) {
-            if (source.next()) {
+        for (Source source : sources) {
+            if (source != null && advance(source)) {
+                source.load();
                 heap[size++] = source;
             }
         }
+        heapify();
+    }
+
+    private boolean advance(Source source) {
+        if (source.cursor.next()) {
+            return true;
+        }
+        sources[source.index] = null;
+        return false;
+    }
+
+    private void heapify() {
+        started = true;
+        second = 0;
         for (int i = size / 2 - 1; i >= 0; i--) {
             sink(i, heap[i]);
         }
@@ -89,13 +154,14 @@ public final class MergingCursor implements EntryCursor {
 
     private void step() {
         Source top = heap[0];
-        if (!top.next()) {
+        if (!advance(top)) {
             size--;
             second = 0;
             if (size > 0) {
                 sink(0, heap[size]);
             }
         } else if (size > 1) {
+            top.load();
             if (second == 0) {
                 second = firstChild(0);
             }
@@ -152,25 +218,28 @@ public final class MergingCursor implements EntryCursor {
     private static final class Source {
 
         private final EntryCursor cursor;
+        private final int index;
 
         /** The operation that the cursor is at; empty before its first step. */
-        private Operation operation = new Operation();
+        private Operation operation = UNSTARTED;
 
         private int bucket;
         private long prefix;
 
-        Source(EntryCursor cursor) {
+        Source(EntryCursor cursor, int index) {
             this.cursor = cursor;
+            this.index = index;
         }
 
-        boolean next() {
-            if (!cursor.next()) {
-                return false;
-            }
+        Operation operation() {
+            return cursor.operation();
+        }
+
+        /** Reads what comparisons need. The last remaining source is never compared. */
+        void load() {
             operation = cursor.operation();
             bucket = operation.bucket();
             prefix = Keys.prefix(operation.bytes(), operation.keyOffset(), operation.keyBytes());
-            return true;
         }
     }
 }

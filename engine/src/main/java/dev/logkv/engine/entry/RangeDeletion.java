@@ -34,9 +34,14 @@ public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
                 : this;
     }
 
-    /** Returns whether this deletes all between two places, the second exclusive. */
-    boolean covers(BucketKey lower, BucketKey upper) {
-        return from.compareTo(lower) <= 0 && to.compareTo(upper) >= 0;
+    /** Tells a query about this deletion, and returns whether it covers the key. */
+    boolean answers(CoverQuery query) {
+        query.mayChangeAt(from);
+        query.mayChangeAt(to);
+        if (from.compareTo(query.key()) <= 0 && to.compareTo(query.key()) > 0) {
+            query.found(sequence);
+        }
+        return query.isCovered();
     }
 
     /** Returns whether there is no place between the two. */

@@ -26,9 +26,6 @@ public final class RangeDeletions {
     private final Fragments fragments;
     private final long sequenceMax;
 
-    /** The greatest place at which one ends. */
-    private final BucketKey end;
-
     /** Made when first needed. Threads that race make equal ones. */
     private volatile @Nullable Covers covers;
 
@@ -36,13 +33,10 @@ public final class RangeDeletions {
         this.ordered = ordered;
         this.fragments = Fragments.of(ordered);
         long greatest = NOT_COVERED;
-        BucketKey last = ordered.isEmpty() ? BucketKey.startOf(0) : ordered.getFirst().to();
         for (RangeDeletion deletion : ordered) {
             greatest = Math.max(greatest, deletion.sequence());
-            last = BucketKey.later(last, deletion.to());
         }
         this.sequenceMax = greatest;
-        this.end = last;
     }
 
     /** Returns a set of range deletions, given in any order. */
@@ -53,11 +47,6 @@ public final class RangeDeletions {
                         deletions.stream()
                                 .sorted(Comparator.comparing(RangeDeletion::from))
                                 .toList());
-    }
-
-    /** Returns whether another one covers all that these do. */
-    boolean isWithin(RangeDeletion other) {
-        return ordered.isEmpty() || other.covers(ordered.getFirst().from(), end);
     }
 
     public boolean isEmpty() {
@@ -76,6 +65,7 @@ public final class RangeDeletions {
 
     /**
      * Returns those that a reader at a sequence number can see, within two places, clipped to them.
+     * Takes linear time; reads use {@link #newestWithin} and {@link #search}.
      */
     public List<RangeDeletion> visible(BucketKey from, BucketKey to, long sequenceMax) {
         List<RangeDeletion> visible = new ArrayList<>();
@@ -121,6 +111,34 @@ public final class RangeDeletions {
             return newest;
         }
         return covers().newest(bucket, bytes, offset, length, sequenceMax);
+    }
+
+    /** Returns the deleted parts of a key range, each with the newest deletion that covers it. */
+    public List<RangeDeletion> newestWithin(BucketKey from, BucketKey to) {
+        List<RangeDeletion> parts = new ArrayList<>();
+        for (int i = Math.max(0, fragments.lastFrom(from.bucket(), from.key()));
+                i < fragments.count() && fragments.start(i).compareTo(to) < 0;
+                i++) {
+            RangeDeletion part = fragments.get(i).clippedTo(from, to);
+            if (!part.isEmpty()) {
+                parts.add(part);
+            }
+        }
+        return parts;
+    }
+
+    /** Answers a query with the newest deletion that its reader sees. */
+    public void search(CoverQuery query) {
+        BucketKey key = query.key();
+        int index = fragments.lastFrom(key.bucket(), key.key());
+        if (index + 1 < fragments.count()) {
+            query.mayChangeAt(fragments.start(index + 1));
+        }
+        if (index >= 0
+                && fragments.get(index).answers(query)
+                && query.covering() > query.sequenceMax()) {
+            covers().search(query);
+        }
     }
 
     private Covers covers() {

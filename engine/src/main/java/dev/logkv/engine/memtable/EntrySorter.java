@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * Sorts entries of a memtable into a run: by bucket, key, and the versions of a key newest first.
+ * Sorts entries of a memtable by bucket, key, and the versions of a key newest first.
  *
  * <p><b>How.</b> A radix sort from the most significant byte, on windows: eight bytes of each key
  * at one depth as a number, loaded from the log once and moved along with the entry numbers, in
@@ -43,15 +43,16 @@ final class EntrySorter {
     private static final int BYTE_VALUES = 256;
 
     private final MemorySegment log;
-    private final MemorySegment entries;
+    private final EntryTable entries;
     private final int[] numbers;
     private final long[] windows;
 
     /** Where the parts of a partitioned group end, for each byte of a window and of a split. */
     private final int[][] ends = new int[2 * Long.BYTES][];
 
-    private final ReadAhead readAhead;
-    private final int[] heads = new int[BYTE_VALUES];
+    /** Empty if the entries are too few to be partitioned. */
+    private final int[] heads;
+
     private final Operation left = new Operation();
     private final Operation right = new Operation();
 
@@ -66,22 +67,20 @@ final class EntrySorter {
     /** Whether the keys of that group are in more than one bucket. */
     private boolean bucketsDiffer;
 
-    private EntrySorter(MemorySegment log, MemorySegment entries, int from, int to) {
-        this.log = log;
+    private EntrySorter(EntryTable entries, int[] numbers) {
+        this.log = entries.log();
         this.entries = entries;
-        this.readAhead = new ReadAhead(log, entries);
-        this.numbers = new int[to - from];
-        this.windows = new long[to - from];
-        for (int i = 0; i < numbers.length; i++) {
-            numbers[i] = from + i;
-        }
+        this.numbers = numbers;
+        this.windows = new long[numbers.length];
+        this.heads = new int[numbers.length > SMALL_GROUP ? BYTE_VALUES : 0];
     }
 
-    /** Returns the entry numbers from one to another, exclusive, in order. */
-    static int[] sort(MemorySegment log, MemorySegment entries, int from, int to) {
-        EntrySorter sorter = new EntrySorter(log, entries, from, to);
-        sorter.sort();
-        return sorter.numbers;
+    /** Sorts entry numbers in place, and returns them. */
+    static int[] sort(EntryTable entries, int[] numbers) {
+        if (numbers.length > 1) {
+            new EntrySorter(entries, numbers).sort();
+        }
+        return numbers;
     }
 
     private void sort() {
@@ -120,8 +119,8 @@ final class EntrySorter {
         int bucket = -1;
         bucketsDiffer = false;
         for (int i = from; i < to; i++) {
-            if ((i - from) % ReadAhead.BATCH == 0) {
-                readAhead.touch(numbers, i, Math.min(i + ReadAhead.BATCH, to));
+            if ((i - from) % EntryTable.BATCH == 0) {
+                entries.touch(numbers, i, Math.min(i + EntryTable.BATCH, to));
             }
             Operation operation = at(left, i);
             shortestBytes = Math.min(shortestBytes, operation.keyBytes());
@@ -179,8 +178,8 @@ final class EntrySorter {
         Operation pivot = at(left, (from + to) >>> 1);
         long varying = 0;
         for (int i = from; i < to; i++) {
-            if ((i - from) % ReadAhead.BATCH == 0) {
-                readAhead.touch(numbers, i, Math.min(i + ReadAhead.BATCH, to));
+            if ((i - from) % EntryTable.BATCH == 0) {
+                entries.touch(numbers, i, Math.min(i + EntryTable.BATCH, to));
             }
             windows[i] = split(pivot, at(right, i), depth);
             varying |= windows[i] ^ windows[from];
@@ -305,7 +304,7 @@ final class EntrySorter {
             while (at > from) {
                 if (window == windows[at - 1]) {
                     if (!touched) {
-                        readAhead.touch(numbers, from, to);
+                        entries.touch(numbers, from, to);
                         touched = true;
                     }
                     if (!isBeforeFrom(depth, number, numbers[at - 1])) {
@@ -324,8 +323,8 @@ final class EntrySorter {
     }
 
     private boolean isBeforeFrom(int depth, int number, int other) {
-        left.at(log, offsetOf(number));
-        right.at(log, offsetOf(other));
+        entries.read(number, left);
+        entries.read(other, right);
         int shortest = Math.min(left.keyBytes(), right.keyBytes());
         int from = Math.min(depth, shortest);
         int keys =
@@ -349,10 +348,6 @@ final class EntrySorter {
     }
 
     private Operation at(Operation view, int index) {
-        return view.at(log, offsetOf(numbers[index]));
-    }
-
-    private long offsetOf(int number) {
-        return MemtableLayout.offsetOf(MemtableLayout.get(entries, number));
+        return entries.read(numbers[index], view);
     }
 }

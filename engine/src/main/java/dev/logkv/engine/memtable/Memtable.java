@@ -6,18 +6,15 @@ import dev.logkv.engine.codec.Touched;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.MergingCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.RangeDeletionGroups;
-import dev.logkv.engine.entry.RangeDeletions;
-import dev.logkv.engine.entry.SeekableCursor;
+import dev.logkv.engine.entry.RangeDeletionLog;
+import dev.logkv.engine.entry.SkippingCursor;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An index over the operations of one log segment. It holds no key and no value: those are read
@@ -27,18 +24,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * operation takes one sequence number and a segment's are contiguous, so entry number {@code i} has
  * sequence {@code firstSequence + i}; no sequence is stored, and "visible up to a sequence" is
  * "entry number up to a limit". An entry leads to the previous one on the same key: the versions of
- * a key are a chain, newest first. A read at a sequence walks past all newer versions of its key,
- * so an old snapshot of one very hot key costs a step for each version since.
+ * a key are a chain, newest first. {@link VersionIndex} shortens it for old snapshots.
  *
  * <p><b>Slots.</b> A hash table with linear probing, 32 bits of hash and the newest entry of a key
  * in each slot ({@link MemtableLayout}). Equal tags are confirmed by comparing the key in the log.
  * Nothing is ever removed.
  *
  * <p><b>Range deletions.</b> The deletion of a range has an entry like every operation, so that the
- * numbers fit, and cursors may show it; but no slot leads to it, and it is in no chain. {@link
- * RangeDeletionGroups} tells which keys they cover. {@link #find} does not ask: who reads a
- * memtable that {@linkplain #hasRangeDeletions has} some compares {@link #findSequence} with {@link
- * #covering}.
+ * numbers fit; but no slot leads to it, it is in no chain, and scans do not show it. {@link #find}
+ * ignores range deletions: the reader compares {@link #findSequence} with {@link #rangeDeletions}.
  *
  * <p><b>Who may do what.</b> One thread at a time indexes: the caller holds the store's write lock.
  * Any number of threads find and open cursors meanwhile, without a lock that a writer would wait
@@ -55,17 +49,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>A reader in an outgrown array of slots misses only what was indexed after the copy. Its
  *       {@code sequenceMax} was published before it began, and whoever published it had indexed up
  *       to there and replaced the array first; so it misses nothing that it asks for.
- *   <li>A cursor loads the number of entries before {@link #entries}, and the sorted runs before it
- *       once more, for the same reason.
- *   <li>{@link #rangeDeletions} is replaced before the entry of the new one is counted, and so
- *       before its sequence is published: a reader sees all up to its {@code sequenceMax}. Those
- *       that are too new for it are told apart by their sequence.
+ *   <li>A cursor loads {@link #entries} after its tree, for the same reason.
+ *   <li>A range deletion is added before its entry is counted, and so before its sequence is
+ *       published: a reader sees all up to its {@code sequenceMax}.
  *   <li>Memory is allocated before anything of an operation changes. When that fails, all that was
  *       indexed stays readable; the operations of the failed call that came first are in, but no
  *       sequence of theirs was published. The owner builds a new memtable from the log.
  * </ol>
  *
- * <p><b>Order.</b> Hashing keeps none, so that a put does not pay for it; {@link EntryOrder} sorts
+ * <p><b>Order.</b> Hashing keeps none, so that a put does not pay for it; {@link BucketOrder} sorts
  * for the cursors, on their threads, and only entries that were published.
  *
  * <p>After {@link #close}, and when the segment's mapping was closed, every access throws {@code
@@ -78,19 +70,22 @@ public final class Memtable implements AutoCloseable {
     private final long firstSequence;
     private final long hashSeed;
     private final int longFrom;
-    private final EntryOrder order;
+    private final BucketOrders orders = new BucketOrders();
+    private final VersionIndex versions = new VersionIndex();
+    private final RangeDeletionLog rangeDeletions = new RangeDeletionLog();
 
     /** How many entries there are, stored with release after the entry. */
     private final AtomicInteger count = new AtomicInteger();
 
     private volatile MemorySegment slots;
     private volatile MemorySegment entries;
-    private volatile RangeDeletionGroups rangeDeletions = RangeDeletionGroups.NONE;
+    private volatile boolean hasRangeDeletions;
 
     // Of the writer alone.
     private final Operation operation = new Operation();
     private final Operation candidate = new Operation();
     private long keys;
+    private int lastBucket = BucketOrders.NO_BUCKET;
 
     /** Written by the writer, read once this is sealed. */
     private long longBytes;
@@ -128,7 +123,6 @@ public final class Memtable implements AutoCloseable {
         this.firstSequence = firstSequence;
         this.hashSeed = hashSeed;
         this.longFrom = longFrom;
-        this.order = new EntryOrder(log);
         this.slots = memory.slots();
         this.entries = memory.entries();
     }
@@ -146,7 +140,13 @@ public final class Memtable implements AutoCloseable {
         while (at < to) {
             operation.at(log, at);
             reserve();
-            if (operation.kind() == OperationKind.DELETE_RANGE) {
+            boolean isRange = operation.kind() == OperationKind.DELETE_RANGE;
+            int bucket = isRange ? BucketOrders.NO_BUCKET : operation.bucket();
+            if (bucket != lastBucket) {
+                orders.switchTo(bucket, count.getPlain());
+                lastBucket = bucket;
+            }
+            if (isRange) {
                 addRangeDeletion(at);
             } else {
                 add(at);
@@ -158,7 +158,7 @@ public final class Memtable implements AutoCloseable {
 
     /**
      * Finds the newest operation on a key that a reader may see; range deletions are not looked at.
-     * Any thread; no lock, no allocation.
+     * Any thread; locks and allocates only if the key has versions that are too new.
      *
      * @param hash of the bucket and the key, with the seed of this memtable
      * @param sequenceMax the newest sequence to see, which was published
@@ -170,8 +170,7 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Finds the same operation as {@link #find}, for whoever has to compare it with {@link
-     * #covering}.
+     * Finds the same operation as {@link #find}, for comparison with range deletions.
      *
      * @return sequence number of the operation, or -1 if there is none
      */
@@ -185,36 +184,12 @@ public final class Memtable implements AutoCloseable {
      * {@link #find} finds is what counts.
      */
     public boolean hasRangeDeletions() {
-        return rangeDeletions != RangeDeletionGroups.NONE;
+        return hasRangeDeletions;
     }
 
-    /**
-     * Returns the sequence number of the newest range deletion that covers a key and that a reader
-     * may see, or {@link RangeDeletions#NOT_COVERED}. Any thread; no lock, no allocation.
-     *
-     * @param sequenceMax the newest sequence to see, which was published
-     */
-    public long covering(int bucket, byte[] key, long sequenceMax) {
-        return rangeDeletions.covering(bucket, key, sequenceMax);
-    }
-
-    /**
-     * Returns all range deletions that a reader may see: what a flush writes.
-     *
-     * @param sequenceMax the newest sequence to see, which was published
-     */
-    public RangeDeletions rangeDeletions(long sequenceMax) {
-        return rangeDeletions.upTo(sequenceMax);
-    }
-
-    /**
-     * Returns the range deletions that a reader may see between two places, clipped to them: what a
-     * scan needs.
-     *
-     * @param sequenceMax the newest sequence to see, which was published
-     */
-    public List<RangeDeletion> rangeDeletions(BucketKey from, BucketKey to, long sequenceMax) {
-        return rangeDeletions.visible(from, to, sequenceMax);
+    /** Returns the range deletions, to be read only. */
+    public RangeDeletionLog rangeDeletions() {
+        return rangeDeletions;
     }
 
     /**
@@ -260,8 +235,7 @@ public final class Memtable implements AutoCloseable {
         for (int i = 0; i < here; i++) {
             sum += MemtableLayout.get(entries, found[i]);
         }
-        ReadAhead ahead = new ReadAhead(log, entries);
-        ahead.touch(found, 0, here);
+        new EntryTable(log, entries).touch(found, 0, here);
         Touched.take(sum);
         return kept;
     }
@@ -292,7 +266,10 @@ public final class Memtable implements AutoCloseable {
                 return -1;
             }
             if (MemtableLayout.tagOf(slot) == tag) {
-                long number = newestOf(MemtableLayout.linkOf(slot), numberMax);
+                long number = MemtableLayout.linkOf(slot) - 1;
+                if (number > numberMax) {
+                    number = versions.newestBefore(numberEnd(sequenceMax), (int) number, table());
+                }
                 if (number >= 0 && Operation.isOn(log, offsetOfNumber(number), bucket, key)) {
                     return number;
                 }
@@ -304,34 +281,25 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Returns cursors over the newest operations on the keys of a range: what a scan reads, in
-     * several sorted parts. Of a key some older ones may show too, where they belong in their
-     * order. Any thread; a writer does not wait for it. Sorts whatever was published since the last
-     * one, of other ranges too.
+     * Returns a {@link TreeCursor} over a range, or null if its bucket has no entries. First sorts
+     * what was written to the bucket since its last scan. Any thread; a writer does not wait for
+     * it.
      *
-     * @param sequenceMax the newest sequence to see, which was published; what is indexed later
-     *     does not show
+     * @param sequenceMax the newest sequence to see, which was published
      */
-    public List<? extends SeekableCursor> cursors(KeyRange range, long sequenceMax) {
-        List<RunCursor> cursors = new ArrayList<>();
-        for (RunCursor cursor : runCursors(sequenceMax)) {
-            if (cursor.narrow(range)) {
-                cursors.add(cursor);
-            }
-        }
-        return cursors;
+    public @Nullable SkippingCursor scan(KeyRange range, long sequenceMax) {
+        int numberEnd = numberEnd(sequenceMax);
+        KeyNode root = tree(range.bucket(), numberEnd);
+        return root == null
+                ? null
+                : new TreeCursor(root, table(), versions, firstSequence, numberEnd, range);
     }
 
-    /** Returns how many operations there are between two places, overwritten ones too. */
-    public long entries(BucketKey from, BucketKey to) {
-        return runCursors(Long.MAX_VALUE).stream().mapToLong(run -> run.count(from, to)).sum();
-    }
-
-    /** Returns about how many keys there are between two places, less those that are deleted. */
-    public double estimateKeys(BucketKey from, BucketKey to) {
-        return runCursors(Long.MAX_VALUE).stream()
-                .mapToDouble(run -> run.estimateKeys(from, to))
-                .sum();
+    /** Counts the keys from one place to another in the same bucket, or to the bucket's end. */
+    public KeyCount countKeys(BucketKey from, BucketKey to) {
+        KeyNode root = tree(from.bucket(), count.getAcquire());
+        byte[] end = to.bucket() == from.bucket() ? to.key() : null;
+        return root == null ? KeyCount.NONE : KeyCount.of(root, from.key(), end, table());
     }
 
     /** Returns the greatest sequence number so far. */
@@ -345,7 +313,8 @@ public final class Memtable implements AutoCloseable {
      * @param sequenceMax as above
      */
     public EntryCursor cursor(long sequenceMax) {
-        return MergingCursor.of(runCursors(sequenceMax), false);
+        int numberEnd = numberEnd(sequenceMax);
+        return new FlushCursor(table(), firstSequence, numberEnd);
     }
 
     /**
@@ -369,7 +338,7 @@ public final class Memtable implements AutoCloseable {
      * deletions.
      */
     public long memoryBytes() {
-        return memory.bytes() + order.bytes() + rangeDeletions.bytes();
+        return memory.bytes() + orders.bytes() + versions.bytes() + rangeDeletions.bytes();
     }
 
     public long firstSequence() {
@@ -387,38 +356,18 @@ public final class Memtable implements AutoCloseable {
         memory.close();
     }
 
-    private List<RunCursor> runCursors(long sequenceMax) {
-        int count = this.count.getAcquire();
-        int numberEnd = 1 + Math.clamp(sequenceMax - firstSequence, -1, count - 1);
-        List<Run> runs = order.upTo(numberEnd, this.entries).all();
-        // Loaded after the runs: another cursor may have sorted entries that came after the count.
-        MemorySegment entries = this.entries;
-        List<RunCursor> cursors = new ArrayList<>();
-        int runStart = 0;
-        for (Run run : runs) {
-            if (runStart < numberEnd) {
-                cursors.add(new RunCursor(log, entries, firstSequence, run, runStart, numberEnd));
-            }
-            runStart += run.numbers().length;
-        }
-        return cursors;
+    /** Returns how many entries a reader sees. */
+    private int numberEnd(long sequenceMax) {
+        return 1 + Math.clamp(sequenceMax - firstSequence, -1, count.getAcquire() - 1);
     }
 
-    /**
-     * Follows the versions of one key from a link; returns the number of the first to be seen, or
-     * -1.
-     */
-    private long newestOf(long newestLink, long numberMax) {
-        MemorySegment entries = this.entries;
-        long link = newestLink;
-        while (link > 0) {
-            long number = link - 1;
-            if (number <= numberMax) {
-                return number;
-            }
-            link = MemtableLayout.previousLinkOf(MemtableLayout.get(entries, number));
-        }
-        return -1;
+    private @Nullable KeyNode tree(int bucket, int numberEnd) {
+        BucketOrder order = numberEnd == 0 ? null : orders.of(bucket);
+        return order == null ? null : order.upTo(numberEnd, this::table);
+    }
+
+    private EntryTable table() {
+        return new EntryTable(log, entries);
     }
 
     private long offsetOfNumber(long number) {
@@ -454,7 +403,8 @@ public final class Memtable implements AutoCloseable {
     private void addRangeDeletion(long offset) {
         int number = count.getPlain();
         RangeDeletion deletion = RangeDeletion.of(operation, firstSequence + number);
-        rangeDeletions = rangeDeletions.with(deletion);
+        rangeDeletions.add(deletion);
+        hasRangeDeletions = true;
         MemtableLayout.set(entries, number, MemtableLayout.entry(0, offset));
         count.setRelease(number + 1);
     }

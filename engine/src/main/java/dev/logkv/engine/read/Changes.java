@@ -123,7 +123,7 @@ public final class Changes {
     }
 
     private static boolean isIn(TableRun run, BucketKey from, BucketKey to, long since) {
-        if (run.rangeDeletions(from, to, ReadPath.LATEST).stream()
+        if (run.rangeDeletions(from, to).stream()
                 .anyMatch(deletion -> deletion.sequence() > since)) {
             return true;
         }

@@ -47,14 +47,18 @@ final class CountEstimate {
         double operations = 0;
         double entries = 0;
         for (Memtable memtable : view.memtables) {
-            operations += memtable.entries(from, to);
-            entries += uncovered(memtable.lastSequence(), deletions, memtable::estimateKeys);
-            deletions.addAll(memtable.rangeDeletions(from, to, ReadPath.LATEST));
+            operations += memtable.countKeys(from, to).keys();
+            entries +=
+                    uncovered(
+                            memtable.lastSequence(),
+                            deletions,
+                            (first, end) -> memtable.countKeys(first, end).net());
+            deletions.addAll(memtable.rangeDeletions().within(from, to));
         }
         for (TableRun run : view.runs) {
             operations += run.estimateCount(from, to);
             entries += uncovered(run.sequenceMax(), deletions, run::estimateLive);
-            deletions.addAll(run.rangeDeletions(from, to, ReadPath.LATEST));
+            deletions.addAll(run.rangeDeletions(from, to));
         }
         return operations <= READ_MAX ? counted() : Math.max(0, Math.round(entries));
     }

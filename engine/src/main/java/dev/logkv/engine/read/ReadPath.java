@@ -7,15 +7,11 @@ import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.CoveredCursor;
-import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.entry.MergingCursor;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.Passed;
-import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.entry.SkippingCursor;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Recorded;
@@ -50,6 +46,9 @@ public final class ReadPath {
     private final Meter gets;
     private final long hashSeed;
 
+    /** The hints of a snapshot or transaction, or null to use the store's. */
+    private final @Nullable SkipHints fork;
+
     public ReadPath(
             ReadState state,
             PointReads reads,
@@ -66,15 +65,31 @@ public final class ReadPath {
         this.measures = measures;
         this.gets = measures.gets();
         this.hashSeed = hashSeed;
+        this.fork = null;
+    }
+
+    private ReadPath(ReadPath other, ReadState state, @Nullable SkipHints fork) {
+        this.state = state;
+        this.reads = other.reads;
+        this.health = other.health;
+        this.leaks = other.leaks;
+        this.clock = other.clock;
+        this.measures = other.measures;
+        this.gets = other.gets;
+        this.hashSeed = other.hashSeed;
+        this.fork = fork;
+    }
+
+    /** Returns a path for a snapshot or transaction, which has its own hints. */
+    public ReadPath with(SkipHints hints) {
+        return new ReadPath(this, state, hints);
     }
 
     /** Keeps a view for whoever reads at an older number, while others may replace it. */
     public final class Moment implements AutoCloseable {
 
         private final View view = state.pin();
-        private final ReadPath path =
-                new ReadPath(
-                        state.stayingAt(view), reads, health, leaks, clock, measures, hashSeed);
+        private final ReadPath path = new ReadPath(ReadPath.this, state.stayingAt(view), null);
 
         /** Returns what reads there. */
         public ReadPath path() {
@@ -266,7 +281,7 @@ public final class ReadPath {
     }
 
     /** Validates what was read from the mappings of a view. */
-    private static void settle(View view) {
+    static void settle(View view) {
         MappedReads.settle();
         if (view.guard != null) {
             view.guard.check();
@@ -290,26 +305,27 @@ public final class ReadPath {
     }
 
     /** Returns the newest visible operation on a key, or null where there is none. */
-    private static @Nullable Operation findVisible(
+    static @Nullable Operation findVisible(
             View view, long hash, int bucket, byte[] key, long sequence) {
         for (Memtable memtable : view.memtables) {
             if (memtable.entries() == 0) {
                 continue; // its segment was just begun
             }
-            // Before the search: a deletion that comes later is not visible to this read.
-            long covering =
-                    memtable.hasRangeDeletions()
-                            ? memtable.covering(bucket, key, sequence)
-                            : RangeDeletions.NOT_COVERED;
-            long offset = memtable.find(hash, bucket, key, sequence);
-            if (offset >= 0) {
-                boolean covered =
-                        covering != RangeDeletions.NOT_COVERED
-                                && memtable.findSequence(hash, bucket, key, sequence) < covering;
-                return covered ? null : new Operation().at(memtable.log(), offset);
-            }
-            if (covering != RangeDeletions.NOT_COVERED) {
-                return null;
+            if (memtable.hasRangeDeletions()) {
+                long found = memtable.findSequence(hash, bucket, key, sequence);
+                long newerThan = Math.max(found, RangeDeletions.NOT_COVERED);
+                if (memtable.rangeDeletions().covering(bucket, key, newerThan, sequence)
+                        > newerThan) {
+                    return null;
+                }
+                if (found >= 0) {
+                    return memtable.operation(found, new Operation());
+                }
+            } else {
+                long offset = memtable.find(hash, bucket, key, sequence);
+                if (offset >= 0) {
+                    return new Operation().at(memtable.log(), offset);
+                }
             }
         }
         return findInTables(view, hash, bucket, key, sequence);
@@ -352,17 +368,13 @@ public final class ReadPath {
     /** Returns a cursor over a range as it was at a sequence number. */
     public StoreCursor scan(int bucket, Range range, long sequence) {
         KeyRange keys = KeyRange.of(bucket, range);
-        return scan(keys, range.limit(), sequence, clock.millis(), List.of());
+        return scan(keys, range.limit(), sequence, clock.millis(), Overlay.NONE);
     }
 
-    /**
-     * Does the same as of a given time, for a transaction.
-     *
-     * @param deleted ranges that are left out
-     */
+    /** Does the same as of a given time, for a transaction. */
     public StoreCursor scan(
-            KeyRange keys, long limit, long sequence, long nowMillis, List<RangeDeletion> deleted) {
-        return scan(keys, limit, sequence, nowMillis, deleted, leaks);
+            KeyRange keys, long limit, long sequence, long nowMillis, Overlay overlay) {
+        return scan(keys, limit, sequence, nowMillis, overlay, leaks);
     }
 
     /**
@@ -371,7 +383,7 @@ public final class ReadPath {
      */
     public StoreCursor glance(int bucket, Range range) {
         KeyRange keys = KeyRange.of(bucket, range);
-        return scan(keys, range.limit(), LATEST, clock.millis(), List.of(), null);
+        return scan(keys, range.limit(), LATEST, clock.millis(), Overlay.NONE, null);
     }
 
     /**
@@ -386,49 +398,48 @@ public final class ReadPath {
             long limit,
             long sequence,
             long nowMillis,
-            List<RangeDeletion> deleted,
+            Overlay overlay,
             @Nullable Leaks leaks) {
         health.checkOpen();
         int measured = leaks == null ? 0 : measures.scans().next();
         long began = measured == 0 ? 0 : System.nanoTime();
+        SkipHints hints = fork == null ? state.view().hints : fork;
+        Gaps gaps = hints.gaps();
         View view = state.pin();
         try {
+            if (fork == null && hints != view.hints) { // a read-only store has reread its log
+                hints = view.hints;
+                gaps = Gaps.NONE;
+            }
             settle(view);
             long visible = visible(sequence);
             BucketKey from = keys.first();
             BucketKey to = keys.end();
-            boolean reversed = keys.reversed();
-            Passed passed = new Passed();
-            List<EntryCursor> sources = new ArrayList<>();
-            List<RangeDeletion> deletions = new ArrayList<>(deleted);
-            if (from.compareTo(to) < 0) {
-                for (Memtable memtable : view.memtables) {
-                    if (memtable.firstSequence() <= visible) {
-                        sources.addAll(memtable.cursors(keys, visible));
-                        if (memtable.hasRangeDeletions()) {
-                            deletions.addAll(memtable.rangeDeletions(from, to, visible));
-                        }
-                    }
-                }
-                for (TableRun run : view.runs) {
-                    List<RangeDeletion> newer =
-                            deletions.isEmpty() ? List.of() : List.copyOf(deletions);
-                    sources.add(new TableRunCursor(run, from, to, reversed, visible, newer));
-                    deletions.addAll(run.rangeDeletions(from, to, visible, newer));
+            ScanDeletions deletions = new ScanDeletions(view, visible, keys.reversed());
+            int memtables = view.memtables.length;
+            @Nullable SkippingCursor[] sources = new SkippingCursor[memtables + view.runs.length];
+            int count = from.compareTo(to) < 0 ? sources.length : 0;
+            for (int i = 0; i < count; i++) {
+                int source = i;
+                if (i < memtables) {
+                    sources[i] = view.memtables[i].scan(keys, visible);
+                } else if (view.runs[i - memtables].sequenceMin() <= visible) {
+                    sources[i] =
+                            new TableRunCursor(
+                                    view.runs[i - memtables],
+                                    from,
+                                    to,
+                                    keys.reversed(),
+                                    lost -> deletions.hideAll(lost, source, overlay.hidden()));
                 }
             }
-            if (!deletions.isEmpty()) {
-                RangeDeletions covering = RangeDeletions.of(deletions);
-                sources.replaceAll(source -> new CoveredCursor(source, covering, reversed, passed));
-            }
+            var reader = new LiveEntries.Reader(view, visible, nowMillis, hints, gaps, hashSeed);
+            LiveEntries entries = new LiveEntries(reader, keys, sources, deletions, overlay);
             settle(view);
             return new StoreCursor(
-                    MergingCursor.of(sources, reversed),
-                    reversed,
+                    entries,
                     limit,
-                    passed,
                     view.values,
-                    nowMillis,
                     health,
                     leaks,
                     measures,

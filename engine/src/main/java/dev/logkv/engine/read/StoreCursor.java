@@ -3,9 +3,7 @@ package dev.logkv.engine.read;
 import dev.logkv.Cursor;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.Passed;
 import dev.logkv.engine.log.ValueSegments;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Recorded;
@@ -16,12 +14,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user sees of the operations in the indexes: each key once, with its newest value, if it
- * has one. The sources show no operation above the sequence number of the scan.
- *
- * <p>Forwards the newest version of a key comes first and decides; the others are stepped over.
- * Backwards it comes last: the cursor goes on to the first version of the next key, and stays there
- * for the next call.
+ * The public cursor over {@link LiveEntries}. It adds the limit, access to values, measurements,
+ * and checks for misuse and for unreadable files.
  */
 public final class StoreCursor implements Cursor {
 
@@ -31,18 +25,15 @@ public final class StoreCursor implements Cursor {
     /** One in so many steps is measured, besides the first: a step may take only 30 ns. */
     private static final int STEPS_MEASURED = 256;
 
-    private final EntryCursor entries;
-    private final boolean reversed;
-    private final Passed passed;
+    private final LiveEntries entries;
     private final ValueSegments values;
-    private final long nowMillis;
     private final Health health;
     private final Measures measures;
     private final Runnable release;
     private final OverlapGuard guard = new OverlapGuard(KIND);
 
-    /** The entry that this cursor is at, or the key that was decided last. */
-    private final Operation current = new Operation();
+    /** The entry that this cursor is at. */
+    private final Operation current;
 
     private long left;
 
@@ -55,9 +46,7 @@ public final class StoreCursor implements Cursor {
     /** The next step to be measured, counted from the present one. */
     private int toMeasured;
 
-    private boolean started;
     private boolean atEntry;
-    private boolean entriesEnded;
     private volatile boolean closed;
     private boolean released;
 
@@ -71,7 +60,6 @@ public final class StoreCursor implements Cursor {
     private @Nullable Throwable failure;
 
     /**
-     * @param passed shared with what leaves out deleted ranges
      * @param values what separated values lie in
      * @param leaks looks after cursors that nobody closes, or null if this is not one of them
      * @param measured for how many scans this one is measured; 0 if it is not
@@ -79,12 +67,9 @@ public final class StoreCursor implements Cursor {
      * @param unpin lets go of what the entries lie in
      */
     StoreCursor(
-            EntryCursor entries,
-            boolean reversed,
+            LiveEntries entries,
             long limit,
-            Passed passed,
             ValueSegments values,
-            long nowMillis,
             Health health,
             @Nullable Leaks leaks,
             Measures measures,
@@ -92,11 +77,9 @@ public final class StoreCursor implements Cursor {
             long beganNanos,
             Runnable unpin) {
         this.entries = entries;
-        this.reversed = reversed;
+        this.current = entries.current();
         this.left = limit;
-        this.passed = passed;
         this.values = values;
-        this.nowMillis = nowMillis;
         this.health = health;
         this.measures = measures;
         this.measured = measured;
@@ -143,7 +126,7 @@ public final class StoreCursor implements Cursor {
         }
         try {
             checkLent();
-            boolean found = left > 0 && (reversed ? nextReversed() : nextForward());
+            boolean found = left > 0 && entries.next();
             MappedReads.settle();
             values.checkNotRecycled();
             atEntry = found;
@@ -159,40 +142,6 @@ public final class StoreCursor implements Cursor {
             left--;
         }
         return atEntry;
-    }
-
-    private boolean nextForward() {
-        while (entries.next()) {
-            Operation entry = entries.operation();
-            boolean decided = started && current.isOnKeyOf(entry);
-            if (!decided) {
-                started = true;
-                current.copyFrom(entry);
-                if (current.isLiveAt(nowMillis)) {
-                    return true;
-                }
-                passed.add();
-            }
-        }
-        return false;
-    }
-
-    private boolean nextReversed() {
-        if (!started) {
-            started = true;
-            entriesEnded = !entries.next();
-        }
-        while (!entriesEnded) {
-            do {
-                current.copyFrom(entries.operation());
-                entriesEnded = !entries.next();
-            } while (!entriesEnded && current.isOnKeyOf(entries.operation()));
-            if (current.isLiveAt(nowMillis)) {
-                return true;
-            }
-            passed.add();
-        }
-        return false;
     }
 
     @Override
@@ -279,11 +228,6 @@ public final class StoreCursor implements Cursor {
 
     private RuntimeException explain(Throwable thrown) {
         return health.explain(closed ? thrown : values.causeOf(thrown));
-    }
-
-    /** Returns how much this has stepped over that was deleted or has expired. */
-    public long passed() {
-        return passed.count();
     }
 
     /** Returns when the entry expires, or {@link Operation#NEVER}. */

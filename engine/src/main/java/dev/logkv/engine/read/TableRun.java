@@ -2,6 +2,7 @@ package dev.logkv.engine.read;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.CoverQuery;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.RangeDeletion;
@@ -13,6 +14,7 @@ import dev.logkv.engine.version.TableMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,26 +34,47 @@ public final class TableRun {
     private final int[] buckets;
     private final long[] prefixes;
 
+    private final long sequenceMin;
     private final long sequenceMax;
+
+    /** The greatest sequence number of the tables that have range deletions, or 0. */
+    private final long deletionsSequenceMax;
+
+    /** For each table, the newest sequence number that its operations had when first written. */
+    private final long[] originalSequences;
 
     /**
      * @param open returns the table of a number
+     * @param zeroedUpTo returns, for a table's number, the newest sequence number that a flush or
+     *     compaction may have replaced by 0
      */
-    public TableRun(Run run, LongFunction<Table> open) {
+    public TableRun(Run run, LongFunction<Table> open, LongUnaryOperator zeroedUpTo) {
         int count = run.tables().size();
         tables = new Table[count];
         firsts = new BucketKey[count];
         buckets = new int[count];
         prefixes = new long[count];
+        originalSequences = new long[count];
+        long least = Long.MAX_VALUE;
         long greatest = 0;
+        long greatestDeleting = 0;
         for (int i = 0; i < count; i++) {
             TableMeta meta = run.tables().get(i);
             tables[i] = open.apply(meta.number());
             firsts[i] = meta.first();
             buckets[i] = meta.first().bucket();
             prefixes[i] = Keys.prefix(meta.first().key());
-            greatest = Math.max(greatest, meta.properties().sequenceMax());
+            TableProperties properties = meta.properties();
+            least = Math.min(least, properties.sequenceMin());
+            greatest = Math.max(greatest, properties.sequenceMax());
+            if (properties.rangeDeletions() > 0) {
+                greatestDeleting = Math.max(greatestDeleting, properties.sequenceMax());
+            }
+            long zeroed = properties.sequenceMin() == 0 ? zeroedUpTo.applyAsLong(meta.number()) : 0;
+            originalSequences[i] = Math.max(properties.sequenceMax(), zeroed);
         }
+        sequenceMin = least;
+        deletionsSequenceMax = greatestDeleting;
         sequenceMax = greatest;
     }
 
@@ -92,28 +115,56 @@ public final class TableRun {
         }
     }
 
-    /** Returns the range deletions that a reader can see between two places, clipped to them. */
-    List<RangeDeletion> rangeDeletions(BucketKey from, BucketKey to, long sequenceMax) {
-        return rangeDeletions(from, to, sequenceMax, List.of());
+    boolean hasRangeDeletions() {
+        return deletionsSequenceMax > 0;
     }
 
-    /** Does the same, but skips corrupt ones if these newer range deletions cover their table. */
-    List<RangeDeletion> rangeDeletions(
-            BucketKey from, BucketKey to, long sequenceMax, List<RangeDeletion> newer) {
-        List<RangeDeletion> visible = new ArrayList<>();
+    /** Returns the deleted parts of a key range, each with the newest deletion that covers it. */
+    List<RangeDeletion> rangeDeletions(BucketKey from, BucketKey to) {
+        List<RangeDeletion> parts = new ArrayList<>();
         for (int i = indexFor(from); i < tables.length && firsts[i].compareTo(to) < 0; i++) {
-            if (tables[i].properties().rangeDeletions() > 0) {
-                BucketKey begin = firsts[i].compareTo(from) > 0 ? firsts[i] : from;
+            if (tables[i].hasRangeDeletions()) {
+                BucketKey begin = BucketKey.later(firsts[i], from);
                 try {
-                    visible.addAll(tables[i].rangeDeletions().visible(begin, to, sequenceMax));
+                    parts.addAll(tables[i].rangeDeletions().newestWithin(begin, to));
                 } catch (LogKVException.Corruption cause) {
-                    if (!tables[i].span().clippedTo(begin, to).without(newer).isEmpty()) {
+                    if (!tables[i].span().clippedTo(begin, to).isEmpty()) {
                         throw cause;
                     }
                 }
             }
         }
-        return visible;
+        return parts;
+    }
+
+    /** Answers a query from the range deletions of the table that can hold its key. */
+    void searchDeletions(CoverQuery query) {
+        if (!query.needs(deletionsSequenceMax)) {
+            return;
+        }
+        BucketKey key = query.key();
+        int next = count(key, 0, true);
+        if (next < tables.length) {
+            query.mayChangeAt(firsts[next]);
+        }
+        if (next == 0) {
+            return;
+        }
+        query.mayChangeAt(firsts[next - 1]);
+        Table table = tables[next - 1];
+        if (table.hasRangeDeletions() && query.needs(table.properties().sequenceMax())) {
+            try {
+                table.rangeDeletions().search(query);
+            } catch (LogKVException.Corruption cause) {
+                rethrowIfWithin(table, key.bucket(), key.key(), cause);
+                query.mayChangeAt(table.span().to());
+            }
+        }
+    }
+
+    /** Returns whether a table is known to have no operation newer than a sequence number. */
+    boolean isNoNewer(int index, long sequence) {
+        return originalSequences[index] <= sequence;
     }
 
     /** Returns about how many operations lie between two places. */
@@ -195,6 +246,10 @@ public final class TableRun {
     /** Returns where a table begins in this run. */
     BucketKey first(int index) {
         return firsts[index];
+    }
+
+    long sequenceMin() {
+        return sequenceMin;
     }
 
     long sequenceMax() {

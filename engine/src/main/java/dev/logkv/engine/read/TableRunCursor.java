@@ -6,12 +6,11 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.SeekableCursor;
+import dev.logkv.engine.entry.SkippingCursor;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import java.lang.foreign.Arena;
-import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +21,18 @@ import org.jspecify.annotations.Nullable;
  * every source. So this cursor first returns a <i>barrier</i>: a tombstone, newer than everything,
  * at the near end of the block's key range. Moving past the barrier throws.
  */
-final class TableRunCursor implements SeekableCursor {
+final class TableRunCursor implements SkippingCursor {
 
     private record Barrier(Operation tombstone, LogKVException.Corruption cause) {}
 
     private final TableRun run;
-    private final BucketKey from;
-    private final BucketKey to;
     private final boolean reversed;
-    private final long sequenceMax;
-    private final List<RangeDeletion> newerDeletions;
+    private final Predicate<KeySpan> isHidden;
+
+    /** The range that is left after the last seek. */
+    private BucketKey from;
+
+    private BucketKey to;
 
     /** The tables that are left to be opened. */
     private int begin;
@@ -45,25 +46,23 @@ final class TableRunCursor implements SeekableCursor {
     private @Nullable Barrier barrier;
 
     /**
-     * Makes a cursor over all operations between two places that a reader can see.
+     * Makes a cursor over all operations between two places, whatever their sequence numbers.
      *
-     * @param newerDeletions the range deletions that the reader sees in newer sources
+     * @param isHidden whether newer range deletions hide a whole span from the reader
      */
     TableRunCursor(
             TableRun run,
             BucketKey from,
             BucketKey to,
             boolean reversed,
-            long sequenceMax,
-            List<RangeDeletion> newerDeletions) {
+            Predicate<KeySpan> isHidden) {
         this.run = run;
         this.begin = run.indexFor(from);
         this.end = run.countBefore(to, begin);
         this.from = from;
         this.to = to;
         this.reversed = reversed;
-        this.sequenceMax = sequenceMax;
-        this.newerDeletions = newerDeletions;
+        this.isHidden = isHidden;
     }
 
     @Override
@@ -87,7 +86,14 @@ final class TableRunCursor implements SeekableCursor {
     }
 
     @Override
-    public boolean seek(BucketKey place) {
+    public boolean skip(BucketKey bound, long upTo) {
+        if (barrier != null) {
+            return true;
+        }
+        BucketKey place = reversed ? skippableDownTo(bound, upTo) : skippableUpTo(bound, upTo);
+        if (current != null && !place.isAheadOf(current.operation(), reversed)) {
+            return true;
+        }
         try {
             return stepTo(place);
         } catch (LogKVException.Corruption cause) {
@@ -95,9 +101,38 @@ final class TableRunCursor implements SeekableCursor {
         }
     }
 
+    /** Returns a bound, or the start of the first table before it that may have newer entries. */
+    private BucketKey skippableUpTo(BucketKey bound, long upTo) {
+        for (int i = current == null ? begin : opened;
+                i < end && run.first(i).compareTo(bound) < 0;
+                i++) {
+            if (!run.isNoNewer(i, upTo)) {
+                return run.first(i);
+            }
+        }
+        return bound;
+    }
+
+    private BucketKey skippableDownTo(BucketKey bound, long upTo) {
+        BucketKey reached = to;
+        for (int i = current == null ? end - 1 : opened;
+                i >= begin && reached.compareTo(bound) > 0;
+                i--) {
+            if (!run.isNoNewer(i, upTo)) {
+                return reached;
+            }
+            reached = run.first(i);
+        }
+        return bound;
+    }
+
     private boolean stepTo(BucketKey place) {
-        TableCursor cursor = current;
-        if (cursor != null && cursor.seek(place)) {
+        if (reversed) {
+            to = place.compareTo(to) < 0 ? place : to;
+        } else {
+            from = BucketKey.later(from, place);
+        }
+        if (current != null && current.seek(place)) {
             return true;
         }
         if (reversed) {
@@ -107,11 +142,8 @@ final class TableRunCursor implements SeekableCursor {
         } else {
             begin = Math.clamp(run.indexFor(place), begin, end);
         }
-        cursor = openNext();
-        while (cursor != null && !cursor.seek(place)) {
-            cursor = openNext();
-        }
-        return cursor != null;
+        current = null;
+        return step();
     }
 
     /**
@@ -129,7 +161,7 @@ final class TableRunCursor implements SeekableCursor {
             KeySpan lost =
                     (current == null ? table.span() : table.spanAt(current))
                             .clippedTo(BucketKey.later(run.first(opened), from), to);
-            if (!lost.without(newerDeletions).isEmpty()) {
+            if (!isHidden.test(lost)) {
                 barrier = new Barrier(tombstone(reversed ? lastKey(table) : lost.from()), cause);
                 current = null;
                 return true;
@@ -167,16 +199,13 @@ final class TableRunCursor implements SeekableCursor {
             throw barrier.cause();
         }
         current = null;
-        if (begin < end) {
+        while (current == null && begin < end && from.compareTo(to) < 0) {
             opened = reversed ? --end : begin++;
-            BucketKey first = run.first(opened);
-            current =
-                    run.table(opened)
-                            .cursor(
-                                    first.compareTo(from) > 0 ? first : from,
-                                    to,
-                                    reversed,
-                                    sequenceMax);
+            Table table = run.table(opened);
+            if (table.properties().last().compareTo(from) >= 0) {
+                BucketKey first = BucketKey.later(run.first(opened), from);
+                current = table.cursor(first, to, reversed, Long.MAX_VALUE);
+            }
         }
         return current;
     }
@@ -198,10 +227,5 @@ final class TableRunCursor implements SeekableCursor {
             throw new IllegalStateException("the cursor is at no operation");
         }
         return barrier;
-    }
-
-    @Override
-    public long sequenceMax() {
-        return run.sequenceMax();
     }
 }

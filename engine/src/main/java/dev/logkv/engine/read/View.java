@@ -36,6 +36,9 @@ public final class View {
     /** What the tables point to. */
     final ValueSegments values;
 
+    /** Shared with the store's earlier and later views. */
+    final SkipHints hints;
+
     /** Null in a writable store. */
     final @Nullable RecycleGuard guard;
 
@@ -47,7 +50,9 @@ public final class View {
             Segment[] segments,
             Version version,
             TableRun[] runs,
-            ValueSegments values) {
+            ValueSegments values,
+            SkipHints hints) {
+        this.hints = hints;
         this.memtables = memtables;
         this.segments = segments;
         this.version = version;
@@ -65,7 +70,7 @@ public final class View {
         moreSegments[0] = segment;
         System.arraycopy(memtables, 0, moreMemtables, 1, count);
         System.arraycopy(segments, 0, moreSegments, 1, count);
-        return new View(moreMemtables, moreSegments, version, runs, values);
+        return new View(moreMemtables, moreSegments, version, runs, values, hints);
     }
 
     public View replacing(Memtable old, Memtable replacement) {
@@ -75,7 +80,7 @@ public final class View {
                 changed[i] = replacement;
             }
         }
-        return new View(changed, segments, version, runs, values);
+        return new View(changed, segments, version, runs, values, hints);
     }
 
     /**
@@ -92,7 +97,8 @@ public final class View {
                 Arrays.copyOf(segments, kept),
                 version,
                 runs,
-                values);
+                values,
+                hints);
     }
 
     /** Not copied; not to be changed. */
@@ -150,8 +156,33 @@ public final class View {
         return segments[segments.length - 2];
     }
 
+    public SkipHints hints() {
+        return hints;
+    }
+
+    /** Returns how much of the memory budget is in use, in bytes. */
     public long memoryBytes() {
-        return Arrays.stream(memtables).mapToLong(Memtable::memoryBytes).sum();
+        return Arrays.stream(memtables).mapToLong(Memtable::memoryBytes).sum() + hints.bytes();
+    }
+
+    boolean hasRangeDeletions() {
+        boolean any = false;
+        for (Memtable memtable : memtables) {
+            any |= memtable.hasRangeDeletions();
+        }
+        for (TableRun run : runs) {
+            any |= run.hasRangeDeletions();
+        }
+        return any;
+    }
+
+    /** Returns the greatest sequence number so far. After a bulk load it is in a table. */
+    long lastSequence() {
+        long last = active().lastSequence();
+        for (TableRun run : runs) {
+            last = Math.max(last, run.sequenceMax());
+        }
+        return last;
     }
 
     public boolean holds(Memtable memtable) {

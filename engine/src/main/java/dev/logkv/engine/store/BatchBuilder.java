@@ -35,8 +35,7 @@ final class BatchBuilder implements Batch {
     private final WritePath store;
     private final @Nullable OwnWrites own;
 
-    /** Copied on write. */
-    private volatile Set<StoreBucket> buckets = Set.of();
+    private Set<StoreBucket> buckets = Set.of();
 
     /** Times to live count from the moment of their put. */
     private final InstantSource clock;
@@ -138,13 +137,9 @@ final class BatchBuilder implements Batch {
     private int idOf(Bucket bucket) {
         StoreBucket own = StoreBucket.of(bucket, store);
         own.checkWritable();
-        if (!buckets.contains(own)) {
-            synchronized (lock) {
-                checkNotFinished();
-                Set<StoreBucket> more = new HashSet<>(buckets);
-                more.add(own);
-                buckets = more;
-            }
+        synchronized (lock) {
+            checkNotFinished();
+            buckets = with(buckets, own);
         }
         return own.id();
     }
@@ -181,7 +176,7 @@ final class BatchBuilder implements Batch {
         if (own != null) {
             own.add(kind, bucket, key, value, valueFrom, expiryMillis);
         } else if (bucket != lastId) {
-            touch(bucket);
+            ids = with(ids, bucket);
             lastId = bucket;
         }
         if (!OperationKind.isDeletion(kind)) {
@@ -193,12 +188,17 @@ final class BatchBuilder implements Batch {
         count++;
     }
 
-    private void touch(int bucket) {
-        if (!ids.contains(bucket)) {
-            Set<Integer> more = new HashSet<>(ids);
-            more.add(bucket);
-            ids = more;
+    /** Adds to a set, which is only allocated once a batch has a second element for it. */
+    private static <T> Set<T> with(Set<T> set, T element) {
+        if (set.contains(element)) {
+            return set;
         }
+        if (set.isEmpty()) {
+            return Set.of(element);
+        }
+        Set<T> grown = set.size() == 1 ? new HashSet<>(set) : set;
+        grown.add(element);
+        return grown;
     }
 
     /** Returns the bytes of a value that was added. They are only to be read. */

@@ -1,6 +1,7 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.engine.read.ReadPath;
+import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.Snapshots;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ record Beginning(
         Snapshots snapshots,
         Snapshots.Held held,
         ReadPath readPath,
+        SkipHints hints,
         ReadPath.@Nullable Moment moment) {
 
     static Beginning ofSnapshot(StoreParts parts) {
@@ -26,12 +28,21 @@ record Beginning(
     private static Beginning of(StoreParts parts, Function<Snapshots, Snapshots.Held> taking) {
         Snapshots snapshots = parts.snapshots();
         if (!parts.health().isForReading()) {
-            return new Beginning(snapshots, taking.apply(snapshots), parts.readPath(), null);
+            return of(parts, taking, null);
         }
         synchronized (snapshots) { // nobody replaces the view between the two
-            ReadPath.Moment moment = parts.readPath().new Moment();
-            return new Beginning(snapshots, taking.apply(snapshots), moment.path(), moment);
+            return of(parts, taking, parts.readPath().new Moment());
         }
+    }
+
+    private static Beginning of(
+            StoreParts parts,
+            Function<Snapshots, Snapshots.Held> taking,
+            ReadPath.@Nullable Moment moment) {
+        SkipHints hints = parts.state().view().hints().fork(); // before the sequence number
+        ReadPath path = (moment == null ? parts.readPath() : moment.path()).with(hints);
+        return new Beginning(
+                parts.snapshots(), taking.apply(parts.snapshots()), path, hints, moment);
     }
 
     long sequence() {
@@ -46,6 +57,7 @@ record Beginning(
     /** Lets go of it. Once. */
     void end() {
         snapshots.release(held);
+        hints.close();
         if (moment != null) {
             moment.close();
         }

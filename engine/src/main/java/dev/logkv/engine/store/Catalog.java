@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +38,18 @@ final class Catalog {
 
     private final StoreParts parts;
 
+    /** Holds a bucket once its creation is committed. */
+    private static final class Slot {
+        volatile @Nullable StoreBucket bucket;
+    }
+
     /**
-     * Never changed, but replaced: the next one is made before a commit, so that no lack of memory
-     * comes between the log and this.
+     * A slot is added before the commit, so that no lack of memory can come between the log and
+     * this. Changed with this locked.
      */
-    private volatile Map<String, StoreBucket> byName = Map.of();
+    private volatile Map<String, Slot> byName = new ConcurrentHashMap<>();
+
+    private volatile int count;
 
     /** Guarded by this. */
     private int nextId = CatalogLayout.FIRST_ID;
@@ -58,7 +66,7 @@ final class Catalog {
      *     are right
      */
     synchronized void load() {
-        Map<String, StoreBucket> stored = new HashMap<>();
+        Map<String, Slot> stored = new ConcurrentHashMap<>();
         Set<Integer> ids = new HashSet<>();
         try (Cursor cursor = parts.readPath().glance(CatalogLayout.CATALOG_ID, Range.all())) {
             while (cursor.next()) {
@@ -70,12 +78,11 @@ final class Catalog {
                     nextId = entry.id();
                 } else if (ids.add(entry.id())) {
                     String name = entry.name();
-                    StoreBucket known = byName.get(name);
-                    stored.put(
-                            name,
+                    StoreBucket known = find(name);
+                    stored.computeIfAbsent(name, _ -> new Slot()).bucket =
                             known != null && known.id() == entry.id()
                                     ? known
-                                    : new StoreBucket(parts, name, entry.id()));
+                                    : new StoreBucket(parts, name, entry.id());
                 } else {
                     throw malformed(PrintableBytes.of(key) + ", whose id another bucket has");
                 }
@@ -87,12 +94,14 @@ final class Catalog {
             }
         }
         byName.forEach(
-                (name, bucket) -> {
-                    if (stored.get(name) != bucket) {
+                (name, slot) -> {
+                    StoreBucket bucket = slot.bucket;
+                    if (bucket != null && bucketIn(stored.get(name)) != bucket) {
                         bucket.dropped(parts.readPath().visibleSequence());
                     }
                 });
         byName = stored;
+        count = stored.size();
     }
 
     private static LogKVException.Corruption malformed(String what) {
@@ -100,16 +109,20 @@ final class Catalog {
     }
 
     @Nullable StoreBucket find(String name) {
-        return byName.get(name);
+        return bucketIn(byName.get(name));
+    }
+
+    private static @Nullable StoreBucket bucketIn(@Nullable Slot slot) {
+        return slot == null ? null : slot.bucket;
     }
 
     StoreBucket getOrCreate(String name) {
-        StoreBucket existing = byName.get(name);
+        StoreBucket existing = find(name);
         return existing != null ? existing : create(name);
     }
 
     private synchronized StoreBucket create(String name) {
-        StoreBucket existing = byName.get(name);
+        StoreBucket existing = find(name);
         if (existing != null) {
             return existing;
         }
@@ -131,17 +144,23 @@ final class Catalog {
                 CatalogLayout.encodeId(id + 1),
                 Operation.NEVER);
         StoreBucket created = new StoreBucket(parts, name, id);
-        Map<String, StoreBucket> next = new HashMap<>(byName);
-        next.put(name, created);
+        Slot slot = new Slot();
+        byName.put(name, slot);
         // First: when an error comes after the commit, no other bucket may get the same keys.
         nextId = id + 1;
-        commit(batch);
-        byName = next;
+        try {
+            commit(batch);
+        } catch (Throwable failure) {
+            byName.remove(name);
+            throw failure;
+        }
+        slot.bucket = created;
+        count = byName.size();
         return created;
     }
 
     synchronized boolean drop(String name) {
-        StoreBucket bucket = byName.get(name);
+        StoreBucket bucket = find(name);
         if (bucket == null) {
             return false;
         }
@@ -159,13 +178,12 @@ final class Catalog {
                 Mutation.NO_VALUE,
                 Mutation.NO_VALUE,
                 Operation.NEVER);
-        Map<String, StoreBucket> next = new HashMap<>(byName);
-        next.remove(name);
         // Writers are turned away first: what is written after the drop would be nowhere.
         bucket.dropping(true);
         try {
             long sequence = commit(batch);
-            byName = next;
+            byName.remove(name);
+            count = byName.size();
             bucket.dropped(sequence);
             return true;
         } catch (Throwable failure) {
@@ -177,6 +195,7 @@ final class Catalog {
     /** Returns the names, in the order of their bytes. */
     List<String> names() {
         List<String> names = new ArrayList<>(byName.keySet());
+        names.removeIf(name -> find(name) == null);
         names.sort(
                 Comparator.comparing(
                         name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned));
@@ -184,7 +203,7 @@ final class Catalog {
     }
 
     int count() {
-        return byName.size();
+        return count;
     }
 
     /**

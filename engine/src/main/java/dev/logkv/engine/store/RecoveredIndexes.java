@@ -7,6 +7,7 @@ import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
+import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.tree.TableSet;
 import java.lang.foreign.MemorySegment;
@@ -48,13 +49,14 @@ final class RecoveredIndexes implements LogSink, AutoCloseable {
      *
      * @param segments the segments that were indexed, oldest first
      */
-    View view(List<Segment> segments, TableSet tables) {
+    View view(List<Segment> segments, TableSet tables, SkipHints hints) {
         return new View(
                 memtables(),
                 segments.reversed().toArray(Segment[]::new),
                 tables.version(),
                 tables.runs(tables.version()),
-                tables.values(tables.version()));
+                tables.values(tables.version()),
+                hints);
     }
 
     /** Returns the indexes, the newest first. */

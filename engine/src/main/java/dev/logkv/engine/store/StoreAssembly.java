@@ -19,6 +19,7 @@ import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.PointReads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
+import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.table.TableSettings;
@@ -127,7 +128,10 @@ final class StoreAssembly {
         Scheduler scheduler = environment.scheduler();
         ReadState state =
                 new ReadState(
-                        indexes.view(recovered.segments(), tables),
+                        indexes.view(
+                                recovered.segments(),
+                                tables,
+                                new SkipHints(options.memoryBudget())),
                         recovered.nextSequence() - 1,
                         toReclaim);
         PointReads reads = new PointReads();

@@ -367,9 +367,7 @@ class StoreBucket implements Bucket {
         return new BucketMap<>(new StoreSource(this, expiry, precedence), keys, values);
     }
 
-    /**
-     * Unlike a compare-and-set, a {@link Take} also clears the tombstones at the head of a queue.
-     */
+    /** Removes an entry if it is unchanged and still the first of a range. */
     boolean removeFirst(Range range, byte[] key, byte[] value) {
         transacting.check();
         checkWritable();

@@ -13,6 +13,7 @@ import dev.logkv.engine.log.LogFollower;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.tree.TableSet;
@@ -54,8 +55,8 @@ final class StoreReader {
         this.followed = followed;
     }
 
-    /** The log, and the indexes over it. */
-    private record Followed(LogFollower log, RecoveredIndexes indexes) {
+    /** The log, and the indexes over it. Hints do not carry over to a log that was replaced. */
+    private record Followed(LogFollower log, RecoveredIndexes indexes, SkipHints hints) {
 
         static Followed open(
                 Directory directory, Manifest manifest, Environment environment, Options options)
@@ -73,7 +74,8 @@ final class StoreReader {
                                 manifest.version().log(),
                                 environment.clock().millis(),
                                 indexes),
-                        indexes);
+                        indexes,
+                        new SkipHints(options.memoryBudget()));
             } catch (Throwable failure) {
                 indexes.close();
                 throw failure;
@@ -244,7 +246,8 @@ final class StoreReader {
                             parts.state(),
                             parts.reclaimer(),
                             followed.indexes().memtables(),
-                            followed.log().segments().reversed().toArray(Segment[]::new));
+                            followed.log().segments().reversed().toArray(Segment[]::new),
+                            followed.hints());
         }
     }
 

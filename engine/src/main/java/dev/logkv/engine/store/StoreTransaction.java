@@ -217,7 +217,6 @@ final class StoreTransaction implements Transaction {
             checkOpen();
             KeyRange keys = KeyRange.of(bucket, range);
             checkNotExpired();
-            int number = writes.show();
             TransactionCursor cursor =
                     new TransactionCursor(
                             this,
@@ -228,9 +227,8 @@ final class StoreTransaction implements Transaction {
                                             Long.MAX_VALUE,
                                             beginning.sequence(),
                                             beginning.millis(),
-                                            writes.deletions(keys, number)),
-                            writes,
-                            number,
+                                            writes.overlay()),
+                            writes.puts(),
                             keys,
                             range.limit());
             cursors.add(cursor);
@@ -241,9 +239,6 @@ final class StoreTransaction implements Transaction {
     void closed(TransactionCursor cursor) {
         hasSharedCursor |= cursor.wasShared();
         cursors.remove(cursor);
-        if (cursors.isEmpty()) {
-            writes.hide();
-        }
     }
 
     /** Ends this with a conflict if a value has expired that it has seen. */

@@ -3,6 +3,7 @@ package dev.logkv.engine.store;
 import dev.logkv.Cursor;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.PersistentMap;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.store.OwnWrites.Write;
@@ -10,20 +11,18 @@ import dev.logkv.engine.task.OverlapGuard;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a transaction sees of a range: what the store has, with the transaction's own writes over
- * it. Its own range deletions are left out of the first already.
+ * it. Its own deletions are left out of the first already.
  */
 final class TransactionCursor implements Cursor {
 
     private final StoreTransaction transaction;
     private final StoreCursor stored;
-    private final OwnWrites writes;
-    private final int number;
+    private final PersistentMap<Write> puts;
     private final KeyRange range;
     private final OverlapGuard guard = new OverlapGuard(StoreCursor.KIND);
     private long left;
@@ -34,7 +33,7 @@ final class TransactionCursor implements Cursor {
     private byte @Nullable [] storedKey;
 
     /** The next own write that was not passed yet. */
-    private Map.@Nullable Entry<BucketKey, Write> own;
+    private PersistentMap.@Nullable Node<Write> own;
 
     private @Nullable BucketKey lastOwn;
 
@@ -51,19 +50,17 @@ final class TransactionCursor implements Cursor {
 
     /**
      * @param stored a cursor over the same range, without a limit
-     * @param number which own writes are shown, see {@link OwnWrites#show}
+     * @param puts the transaction's own puts so far
      */
     TransactionCursor(
             StoreTransaction transaction,
             StoreCursor stored,
-            OwnWrites writes,
-            int number,
+            PersistentMap<Write> puts,
             KeyRange range,
             long limit) {
         this.transaction = transaction;
         this.stored = stored;
-        this.writes = writes;
-        this.number = number;
+        this.puts = puts;
         this.range = range;
         this.left = limit;
     }
@@ -107,7 +104,11 @@ final class TransactionCursor implements Cursor {
     private void move() {
         if (!isStarted) {
             isStarted = true;
-            own = writes.first(range, number);
+            own =
+                    inRange(
+                            range.reversed()
+                                    ? puts.floor(range.end(), false)
+                                    : puts.ceiling(range.first(), true));
             moveStored();
         } else if (wasOwn) {
             moveOwn();
@@ -119,16 +120,16 @@ final class TransactionCursor implements Cursor {
     /** Goes to the next entry that is to be shown. */
     private boolean find() {
         while (own != null) {
-            int order = isStoredNext ? compareStoredTo(own.getKey()) : 1;
+            int order = isStoredNext ? compareStoredTo(own.key()) : 1;
             if (order < 0) {
                 break;
             }
             if (order == 0) {
                 moveStored(); // the own write replaces it
             }
-            if (transaction.sees(own.getValue())) {
+            if (transaction.sees(own.value())) {
                 wasOwn = true;
-                lastOwn = own.getKey();
+                lastOwn = own.key();
                 return true;
             }
             moveOwn();
@@ -147,8 +148,13 @@ final class TransactionCursor implements Cursor {
 
     private void moveOwn() {
         if (own != null) {
-            own = writes.next(own.getKey(), range, number);
+            BucketKey key = own.key();
+            own = inRange(range.reversed() ? puts.floor(key, false) : puts.ceiling(key, false));
         }
+    }
+
+    private PersistentMap.@Nullable Node<Write> inRange(PersistentMap.@Nullable Node<Write> put) {
+        return put != null && range.contains(put.key()) ? put : null;
     }
 
     private int compareStoredTo(BucketKey other) {
@@ -192,38 +198,38 @@ final class TransactionCursor implements Cursor {
 
     @Override
     public byte[] key() {
-        return read(StoreCursor::key, write -> write.getKey().key().clone());
+        return read(StoreCursor::key, write -> write.key().key().clone());
     }
 
     @Override
     public byte[] value() {
-        return read(StoreCursor::value, write -> transaction.copyOf(write.getValue()));
+        return read(StoreCursor::value, write -> transaction.copyOf(write.value()));
     }
 
     @Override
     public @Nullable Instant expiry() {
         return StoreCursor.instantOf(
-                read(StoreCursor::expiryMillis, write -> write.getValue().expiryMillis()));
+                read(StoreCursor::expiryMillis, write -> write.value().expiryMillis()));
     }
 
     @Override
     public MemorySegment keySegment() {
         return read(
                 StoreCursor::keySegment,
-                write -> MemorySegment.ofArray(write.getKey().key()).asReadOnly());
+                write -> MemorySegment.ofArray(write.key().key()).asReadOnly());
     }
 
     @Override
     public MemorySegment valueSegment() {
-        return read(StoreCursor::valueSegment, write -> transaction.valueOf(write.getValue()));
+        return read(StoreCursor::valueSegment, write -> transaction.valueOf(write.value()));
     }
 
     /** Reads from the current entry, which is either stored or an own write. */
     private <R> R read(
-            Function<StoreCursor, R> ofStored, Function<Map.Entry<BucketKey, Write>, R> ofOwn) {
+            Function<StoreCursor, R> ofStored, Function<PersistentMap.Node<Write>, R> ofOwn) {
         int stamp = guard.beginRead();
         try {
-            Map.Entry<BucketKey, Write> write = entry();
+            PersistentMap.Node<Write> write = entry();
             return write == null ? ofStored.apply(stored) : ofOwn.apply(write);
         } finally {
             guard.endRead(stamp);
@@ -236,7 +242,7 @@ final class TransactionCursor implements Cursor {
     }
 
     /** Returns the own write that this is at, or null if it is at an entry of the store. */
-    private Map.@Nullable Entry<BucketKey, Write> entry() {
+    private PersistentMap.@Nullable Node<Write> entry() {
         checkOpen();
         if (!atEntry) {
             throw StoreCursor.notAtEntry();

@@ -298,7 +298,6 @@ public final class Table {
                 to,
                 reversed,
                 newest <= sequenceMax ? Long.MAX_VALUE : sequenceMax,
-                Math.min(sequenceMax, newest),
                 null);
     }
 
@@ -311,14 +310,7 @@ public final class Table {
      */
     public TableCursor cursorForMerge(@Nullable BucketKey from) {
         TableContents read = contents();
-        return new TableCursor(
-                read,
-                from,
-                null,
-                false,
-                Long.MAX_VALUE,
-                properties().sequenceMax(),
-                read.beginMerge());
+        return new TableCursor(read, from, null, false, Long.MAX_VALUE, read.beginMerge());
     }
 
     /** Returns about how many operations lie between two places; a block has dozens. */

@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SeekableCursor;
 import dev.logkv.engine.fs.ColdPages;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The index tells which blocks contain the bounds. The search within such a block waits until
  * the cursor gets there, so a scan that stops early never reads the block with its end.
  */
-public final class TableCursor implements SeekableCursor {
+public final class TableCursor implements EntryCursor {
 
     private final TableContents contents;
     private final BlockIndex index;
     private final BlockCursor entries;
     private final boolean reversed;
     private final long sequenceMax;
-    private final long sequenceBound;
 
     /** Loads the blocks for a merge, else null. */
     private final @Nullable ColdPages cold;
@@ -38,7 +37,6 @@ public final class TableCursor implements SeekableCursor {
     /**
      * @param sequenceMax the newest sequence number to show; {@code Long.MAX_VALUE} for all, which
      *     takes less time
-     * @param sequenceBound see {@link #sequenceMax()}
      * @param cold loads the blocks for a merge, else null
      */
     TableCursor(
@@ -47,7 +45,6 @@ public final class TableCursor implements SeekableCursor {
             @Nullable BucketKey to,
             boolean reversed,
             long sequenceMax,
-            long sequenceBound,
             @Nullable ColdPages cold) {
         contents.verifyIndex();
         this.contents = contents;
@@ -55,7 +52,6 @@ public final class TableCursor implements SeekableCursor {
         this.entries = new BlockCursor(contents);
         this.reversed = reversed;
         this.sequenceMax = sequenceMax;
-        this.sequenceBound = sequenceBound;
         this.cold = cold;
         this.from = from;
         this.to = to;
@@ -121,7 +117,12 @@ public final class TableCursor implements SeekableCursor {
         entered = true;
     }
 
-    @Override
+    /**
+     * Moves to the next operation that is not before a place, or, if reversed, to the next one that
+     * is before it. If the place was passed already, this does the same as {@link #next}.
+     *
+     * @return false when there is none left
+     */
     public boolean seek(BucketKey place) {
         if (reversed) {
             seekBackwards(place);
@@ -163,10 +164,5 @@ public final class TableCursor implements SeekableCursor {
     @Override
     public long sequence() {
         return entries.sequence();
-    }
-
-    @Override
-    public long sequenceMax() {
-        return sequenceBound;
     }
 }

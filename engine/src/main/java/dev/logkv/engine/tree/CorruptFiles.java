@@ -195,9 +195,7 @@ public final class CorruptFiles {
         return Stream.of(view.memtables())
                 .flatMap(
                         memtable ->
-                                memtable
-                                        .rangeDeletions(span.from(), span.to(), Long.MAX_VALUE)
-                                        .stream())
+                                memtable.rangeDeletions().within(span.from(), span.to()).stream())
                 .toList();
     }
 }

@@ -5,6 +5,7 @@ import dev.logkv.engine.compaction.Flusher;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Retention;
+import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.log.FinishedSegments;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordScanner;
@@ -145,7 +146,7 @@ public final class FlushTask implements Task {
                         upkeep.snapshots().sequences(),
                         now,
                         version.runs().isEmpty(),
-                        memtable.rangeDeletions(Long.MAX_VALUE));
+                        RangeDeletions.of(memtable.rangeDeletions().between(0, Long.MAX_VALUE)));
         Outcome outcome =
                 upkeep.room()
                         .tools()

@@ -14,6 +14,7 @@ import dev.logkv.engine.log.ValueSegment;
 import dev.logkv.engine.log.ValueSegments;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.ReadState;
+import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.TableRun;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.table.CorruptTable;
@@ -35,6 +36,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 
 /**
@@ -55,6 +57,12 @@ public final class TableSet implements OpenFiles {
 
     /** By their numbers. Guarded by this. */
     private final Map<Long, OpenTable> open = new HashMap<>();
+
+    /**
+     * By table number, the last flushed sequence number when readers first saw the table. None of
+     * its operations is newer, whatever number it is stored with. Guarded by this.
+     */
+    private final Map<Long, Long> flushedWhenShown = new HashMap<>();
 
     /**
      * Names of files of which it is not known whether a crash would leave them in the store,
@@ -230,9 +238,12 @@ public final class TableSet implements OpenFiles {
     }
 
     /** Returns the runs of a version, whose tables are open. */
-    public TableRun[] runs(Version version) {
+    public synchronized TableRun[] runs(Version version) {
+        long flushed = version.log().firstSequence() - 1;
+        LongUnaryOperator zeroedUpTo =
+                number -> flushedWhenShown.computeIfAbsent(number, _ -> flushed);
         return version.runs().stream()
-                .map(run -> new TableRun(run, this::table))
+                .map(run -> new TableRun(run, this::table, zeroedUpTo))
                 .toArray(TableRun[]::new);
     }
 
@@ -376,14 +387,19 @@ public final class TableSet implements OpenFiles {
      * @param segments what they are indexes over
      */
     public synchronized void follow(
-            ReadState state, Reclaimer reclaimer, Memtable[] memtables, Segment[] segments) {
+            ReadState state,
+            Reclaimer reclaimer,
+            Memtable[] memtables,
+            Segment[] segments,
+            SkipHints hints) {
         View next =
                 new View(
                         memtables,
                         segments,
                         version(),
                         runs(version()),
-                        this.segments.of(version()).guardedWith(segments));
+                        this.segments.of(version()).guardedWith(segments),
+                        hints);
         View before = state.view();
         for (int i = 0; i < before.segments().length; i++) {
             if (!next.holds(before.segments()[i])) {
@@ -404,6 +420,7 @@ public final class TableSet implements OpenFiles {
         emptied.forEach(reclaimer::retire);
         state.update(change);
         unneeded.forEach(table -> open.remove(table.table().number()));
+        flushedWhenShown.keySet().retainAll(open.keySet());
         emptied.forEach(segments::forget);
     }
 

@@ -43,10 +43,9 @@ final class UnflushedDeletions {
             coveredBytes = 0;
         }
         if (active.hasRangeDeletions() && visibleSequence > examinedSequence) {
-            for (RangeDeletion deletion : active.rangeDeletions(visibleSequence).all()) {
-                if (deletion.sequence() > examinedSequence) {
-                    coveredBytes += covered(deletion, version, files);
-                }
+            for (RangeDeletion deletion :
+                    active.rangeDeletions().between(examinedSequence, visibleSequence)) {
+                coveredBytes += covered(deletion, version, files);
             }
             examinedSequence = visibleSequence;
         }

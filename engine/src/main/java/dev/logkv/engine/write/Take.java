@@ -1,7 +1,6 @@
 package dev.logkv.engine.write;
 
 import dev.logkv.Entry;
-import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
@@ -15,15 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Removes the first entry of a range, whichever that is when it is written, if it meets a
  * condition.
- *
- * <p>A queue leaves deletions at its beginning, and whoever looks for the next entry has to step
- * over them. When there are many, one of them is written as the deletion of all that lies before: a
- * scan does not read that any more.
  */
 public final class Take implements Mutation {
-
-    /** So many deleted keys are stepped over; that takes some microseconds. */
-    private static final int PASSED_MAX = 64;
 
     private final ReadPath readPath;
     private final Precondition precondition;
@@ -33,7 +25,6 @@ public final class Take implements Mutation {
 
     // What came out last.
     private @Nullable Entry taken;
-    private boolean clearsAll;
 
     /**
      * @param precondition what else must hold when this is written
@@ -66,7 +57,6 @@ public final class Take implements Mutation {
             Entry first =
                     cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
             taken = first != null && condition.test(first) ? first : null;
-            clearsAll = cursor.passed() > PASSED_MAX && taken != null && isDeletable(taken.key());
         }
     }
 
@@ -82,37 +72,7 @@ public final class Take implements Mutation {
 
     @Override
     public void start(Log log) {
-        byte[] key = found().key();
-        if (clearsAll) {
-            Range passed = passed(key);
-            byte[] from = passed.from();
-            byte[] to = passed.to();
-            log.startOperation(
-                    OperationKind.DELETE_RANGE,
-                    bucket,
-                    from == null ? NO_VALUE : from,
-                    to == null ? NO_VALUE : to,
-                    Operation.NEVER);
-        } else {
-            log.startOperation(OperationKind.DELETE, bucket, key, NO_VALUE, Operation.NEVER);
-        }
-    }
-
-    /** Returns the range that ends with a key, or begins with it if this one is reversed. */
-    private Range passed(byte[] key) {
-        return range.isReversed()
-                ? Range.of(key, range.to())
-                : Range.of(range.from(), Range.all().after(key).from());
-    }
-
-    /** Returns whether that range has bounds that are no longer than a key. */
-    private boolean isDeletable(byte[] key) {
-        Range passed = passed(key);
-        return isKey(passed.from()) && isKey(passed.to());
-    }
-
-    private static boolean isKey(byte @Nullable [] bound) {
-        return bound == null || bound.length <= LogKV.KEY_BYTES_MAX;
+        log.startOperation(OperationKind.DELETE, bucket, found().key(), NO_VALUE, Operation.NEVER);
     }
 
     private Entry found() {

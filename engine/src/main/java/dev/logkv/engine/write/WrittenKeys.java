@@ -16,7 +16,7 @@ public final class WrittenKeys {
     /** Ranges in which there are changes, but not everywhere. */
     private final JoinedRanges possible = new JoinedRanges();
 
-    void add(BucketKey key) {
+    public void add(BucketKey key) {
         keys.add(key);
     }
 

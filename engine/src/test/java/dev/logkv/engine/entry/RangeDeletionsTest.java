@@ -111,24 +111,6 @@ class RangeDeletionsTest {
     }
 
     @Test
-    void stretch_piecesThatMeet_endsAtTheGapAndAtOlderOnes() {
-        Fragments fragments =
-                RangeDeletions.of(
-                                List.of(
-                                        deletion(0, 2, 5),
-                                        deletion(2, 4, 7),
-                                        deletion(4, 6, 3),
-                                        deletion(7, 9, 8)))
-                        .fragments();
-
-        assertThat(fragments.stretchEnd(0, 4)).isEqualTo(place(4));
-        assertThat(fragments.stretchEnd(0, 2)).isEqualTo(place(6));
-        assertThat(fragments.stretchStart(2, 2)).isEqualTo(place(0));
-        assertThat(fragments.stretchStart(1, 5)).isEqualTo(place(2));
-        assertThat(fragments.stretchStart(3, 1)).isEqualTo(place(7));
-    }
-
-    @Test
     void covering_anySequence_doesNotAllocate() {
         Random random = new Random(5);
         RangeDeletions set = RangeDeletions.of(RandomDeletions.draw(random, 30));

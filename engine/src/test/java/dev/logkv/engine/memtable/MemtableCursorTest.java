@@ -86,7 +86,7 @@ class MemtableCursorTest {
     }
 
     @Test
-    void cursor_scanAfterEveryPut_agreesWithModelWhenRunsAreLong() {
+    void cursor_scanAfterEveryPut_agreesWithModelWhenTheTreeIsDeep() {
         try (TestLog log = new TestLog(16 << 20);
                 Memtable memtable = memtable(log)) {
             Random random = new Random(7);
@@ -104,7 +104,7 @@ class MemtableCursorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void cursor_longRuns_agreesWithModel(long seed) {
+    void cursor_largeBatches_agreesWithModel(long seed) {
         Random random = new Random(seed);
         TestKeys keys = TestKeys.shape(random);
         try (TestLog log = new TestLog(16 << 20);
@@ -121,7 +121,7 @@ class MemtableCursorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "m", "trades/spot/BTC-USD/"})
-    void cursor_longRunInOneBucket_findsEveryBound(String beginning) {
+    void cursor_manyKeysInOneBucket_findsEveryBound(String beginning) {
         Random random = new Random(beginning.length());
         byte[] common = beginning.getBytes(StandardCharsets.US_ASCII);
         NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
@@ -190,7 +190,7 @@ class MemtableCursorTest {
     }
 
     @Test
-    void memoryBytes_longRun_countIndexToo() {
+    void memoryBytes_hotKeyUnderOldSnapshot_countsItsVersions() {
         try (TestLog log = new TestLog(1 << 20);
                 Memtable memtable = memtable(log)) {
             int count = 10_000;
@@ -198,22 +198,21 @@ class MemtableCursorTest {
             long unordered = memtable.memoryBytes();
 
             Scans.of(memtable, ALL, Long.MAX_VALUE).next();
+            assertThat(memtable.memoryBytes() - unordered).isBetween(1L, 200L);
 
-            assertThat(memtable.memoryBytes() - unordered)
-                    .isEqualTo(4L * count + 12L * count / RunIndex.STEP);
+            Scans.of(memtable, ALL, FIRST).next();
+            assertThat(memtable.memoryBytes() - unordered).isBetween(4L * count, 5L * count);
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void cursor_hotKeysInSeveralRuns_agreesWithModel(long seed) {
+    void cursor_hotKeysInSeveralBatches_agreesWithModel(long seed) {
         Random random = new Random(seed);
         TestKeys keys = r -> new byte[] {(byte) (r.nextInt(10) < 9 ? 3 : r.nextInt(7))};
         try (TestLog log = new TestLog(16 << 20);
                 Memtable memtable = memtable(log)) {
             Model model = new Model(FIRST);
-            // Each cursor ends a run; one that is much shorter than the one before stays for
-            // itself.
             for (int steps = 10_000; steps > 0; steps /= 3) {
                 for (int i = 0; i < steps; i++) {
                     model.step(random, keys, log, memtable);
@@ -312,7 +311,7 @@ class MemtableCursorTest {
     }
 
     @Test
-    void cursor_greatestBucketWithoutBound_endsWithTheRun() {
+    void cursor_greatestBucketWithoutBound_endsWithTheBucket() {
         try (TestLog log = new TestLog(4096);
                 Memtable memtable = memtable(log)) {
             long from = log.end();
@@ -350,7 +349,7 @@ class MemtableCursorTest {
             memtable.close();
 
             assertThatThrownBy(cursor::next).isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(() -> Scans.of(memtable, ALL, Long.MAX_VALUE))
+            assertThatThrownBy(() -> Scans.of(memtable, ALL, Long.MAX_VALUE).next())
                     .isInstanceOf(IllegalStateException.class);
         }
     }

@@ -142,7 +142,9 @@ class MemtableFindTest {
                 index(memtable, log, () -> log.put(0, key, key("v")));
             }
 
-            assertThat(memtable.memoryBytes()).isEqualTo(before).isLessThan(20L * count);
+            assertThat(memtable.memoryBytes())
+                    .isBetween(before, before + 200)
+                    .isLessThan(20L * count);
         }
     }
 

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.CoveredCursor;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.MergingCursor;
-import dev.logkv.engine.entry.Passed;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
 import java.lang.management.ManagementFactory;
@@ -73,10 +70,11 @@ class MemtableRangeDeletionsTest {
                         .isEqualTo(found < 0 ? -1 : FIRST + found);
                 assertThat(memtable.find(hash, BUCKET, bytes, sequenceMax))
                         .isEqualTo(found < 0 ? -1 : steps.get(found).offset());
-                assertThat(memtable.covering(BUCKET, bytes, sequenceMax))
+                assertThat(memtable.rangeDeletions().covering(BUCKET, bytes, 0, sequenceMax))
                         .as("seed %d, key %d at %d", seed, key, last)
                         .isEqualTo(covering < 0 ? 0 : FIRST + covering);
-                assertThat(memtable.covering(BUCKET + 1, bytes, sequenceMax)).isZero();
+                assertThat(memtable.rangeDeletions().covering(BUCKET + 1, bytes, 0, sequenceMax))
+                        .isZero();
             }
         }
     }
@@ -107,13 +105,17 @@ class MemtableRangeDeletionsTest {
                 BucketKey from = place(random.nextInt(keys));
                 BucketKey to = place(random.nextInt(keys));
 
-                RangeDeletions all = memtable.rangeDeletions(FIRST + last);
+                RangeDeletions all =
+                        RangeDeletions.of(memtable.rangeDeletions().between(0, FIRST + last));
                 assertThat(all.all()).containsExactlyInAnyOrderElementsOf(expected);
                 RangeDeletions within =
-                        RangeDeletions.of(memtable.rangeDeletions(from, to, FIRST + last));
+                        RangeDeletions.of(memtable.rangeDeletions().within(from, to));
                 RangeDeletions clipped =
                         RangeDeletions.of(
-                                RangeDeletions.of(expected).visible(from, to, Long.MAX_VALUE));
+                                RangeDeletions.of(
+                                                memtable.rangeDeletions()
+                                                        .between(0, Long.MAX_VALUE))
+                                        .visible(from, to, Long.MAX_VALUE));
                 for (int key = 0; key < keys; key++) {
                     byte[] bytes = place(key).key();
                     assertThat(within.covering(BUCKET, bytes, Long.MAX_VALUE))
@@ -125,13 +127,13 @@ class MemtableRangeDeletionsTest {
 
     @ParameterizedTest
     @CsvSource({"21, 800", "22, 800", "23, 800", "24, 800", "25, 6000", "26, 6000"})
-    void cursor_withRangeDeletions_leavesTheNewestThatAreNotCovered(long seed, int count) {
+    void cursor_withRangeDeletions_showsThemOnlyToAFlush(long seed, int count) {
         Random random = new Random(seed);
         int keys = 40;
         try (TestLog log = new TestLog(1 << 20);
                 Memtable memtable = memtable(log)) {
             List<Step> steps = write(random, log, memtable, count, keys);
-            memtable.cursor(Long.MAX_VALUE); // all of it is one run
+            memtable.scan(new KeyRange(BUCKET, null, null, false), FIRST + count / 2);
             for (int i = 0; i < 32_000 / count; i++) {
                 int last = random.nextInt(steps.size());
                 boolean reversed = random.nextBoolean();
@@ -145,20 +147,16 @@ class MemtableRangeDeletionsTest {
                                 bounded ? key(upper) : null,
                                 reversed);
                 List<Integer> all = new ArrayList<>();
-                List<Integer> uncovered = new ArrayList<>();
+                List<Integer> inRange = new ArrayList<>();
                 for (int number = 0; number <= last; number++) {
                     Step step = steps.get(number);
                     all.add(number);
-                    if (!step.isRange()
-                            && lower <= step.from()
-                            && step.from() < upper
-                            && steps.subList(number, last + 1).stream()
-                                    .noneMatch(later -> later.covers(step.from()))) {
-                        uncovered.add(number);
+                    if (!step.isRange() && lower <= step.from() && step.from() < upper) {
+                        inRange.add(number);
                     }
                 }
                 List<Integer> newest =
-                        uncovered.stream()
+                        inRange.stream()
                                 .filter(
                                         number ->
                                                 steps.subList(number + 1, last + 1).stream()
@@ -168,25 +166,11 @@ class MemtableRangeDeletionsTest {
                         Comparator.comparingInt((Integer number) -> steps.get(number).from())
                                 .thenComparing(Comparator.reverseOrder());
                 all.sort(order);
-                uncovered.sort(reversed ? order.reversed() : order);
-                RangeDeletions seen =
-                        RangeDeletions.of(
-                                memtable.rangeDeletions(
-                                        BucketKey.startOf(BUCKET),
-                                        BucketKey.endOf(BUCKET),
-                                        FIRST + last));
-
                 assertThat(numbers(memtable.cursor(FIRST + last))).isEqualTo(all);
-                List<CoveredCursor> parts =
-                        memtable.cursors(range, FIRST + last).stream()
-                                .map(part -> new CoveredCursor(part, seen, reversed, new Passed()))
-                                .toList();
-                List<Integer> shown = numbers(MergingCursor.of(parts, reversed));
+                List<Integer> shown = numbers(Scans.of(memtable, range, FIRST + last));
                 assertThat(shown)
                         .as("seed %d, up to %d, reversed %s", seed, last, reversed)
-                        .containsAll(newest)
-                        .isSubsetOf(uncovered)
-                        .doesNotHaveDuplicates()
+                        .containsExactlyInAnyOrderElementsOf(newest)
                         .isSortedAccordingTo(reversed ? order.reversed() : order);
             }
         }
@@ -201,7 +185,7 @@ class MemtableRangeDeletionsTest {
             memtable.index(from, log.end());
             long before = memtable.memoryBytes();
             assertThat(memtable.hasRangeDeletions()).isFalse();
-            assertThat(memtable.rangeDeletions(FIRST).isEmpty()).isTrue();
+            assertThat(memtable.rangeDeletions().isEmpty()).isTrue();
 
             from = log.end();
             log.deleteRange(BUCKET, key(0), new byte[0]);
@@ -226,11 +210,13 @@ class MemtableRangeDeletionsTest {
             memtable.index(64, log.end());
             long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
-            // Each is sorted a dozen times; copying all for each would take 100 KB and more.
+            // Copying all for each would take 100 KB and more.
             assertThat(allocated / count).isLessThan(10_000);
             for (int i = 0; i < count; i += 97) {
-                assertThat(memtable.covering(BUCKET, key(i), Long.MAX_VALUE)).isEqualTo(FIRST + i);
-                assertThat(memtable.covering(BUCKET, key(i + 2), FIRST + i)).isEqualTo(FIRST + i);
+                assertThat(memtable.rangeDeletions().covering(BUCKET, key(i), 0, Long.MAX_VALUE))
+                        .isEqualTo(FIRST + i);
+                assertThat(memtable.rangeDeletions().covering(BUCKET, key(i + 2), 0, FIRST + i))
+                        .isEqualTo(FIRST + i);
             }
         }
     }
@@ -272,10 +258,8 @@ class MemtableRangeDeletionsTest {
     private static void assertCovering(Memtable memtable, int key, long newest) {
         long last = newest - FIRST;
         long expected = last - Math.floorMod(last - key, 97);
-        long covering = memtable.covering(BUCKET, key(key), newest);
-        List<RangeDeletion> seen = memtable.rangeDeletions(place(key), place(key + 1), newest);
-        if (covering != (expected < 0 ? 0 : FIRST + expected)
-                || RangeDeletions.of(seen).sequenceMax() != covering) {
+        long covering = memtable.rangeDeletions().covering(BUCKET, key(key), 0, newest);
+        if (covering != (expected < 0 ? 0 : FIRST + expected)) {
             throw new AssertionError("%s of key %s at %s".formatted(covering, key, newest));
         }
     }

@@ -3,14 +3,38 @@ package dev.logkv.engine.memtable;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.MergingCursor;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.SkippingCursor;
 
 /** Reads a memtable as a scan of the store does. */
 final class Scans {
 
     private Scans() {}
 
-    /** Returns a cursor over the newest operations on the keys of a range. */
+    /** Returns a cursor over the newest visible operation on each key of a range. */
     static EntryCursor of(Memtable memtable, KeyRange range, long sequenceMax) {
-        return MergingCursor.of(memtable.cursors(range, sequenceMax), range.reversed());
+        SkippingCursor[] sources = {memtable.scan(range, sequenceMax)};
+        EntryCursor all = MergingCursor.ofSkipping(sources, range.reversed());
+        return new EntryCursor() {
+            @Override
+            public boolean next() {
+                while (all.next()) {
+                    if (all.sequence() <= sequenceMax) {
+                        return true;
+                    }
+                }
+                return false;
+            }
+
+            @Override
+            public Operation operation() {
+                return all.operation();
+            }
+
+            @Override
+            public long sequence() {
+                return all.sequence();
+            }
+        };
     }
 }

@@ -1,0 +1,80 @@
+package dev.logkv.engine.entry;
+
+/**
+ * A search for the newest range deletion that covers a key, made for a scan. It also finds how far
+ * the answer holds in the scan's direction, so that the following keys need no search. Not
+ * thread-safe.
+ */
+public final class CoverQuery {
+
+    private final BucketKey key;
+    private final long newerThan;
+    private final long sequenceMax;
+    private final boolean reversed;
+
+    private long covering = RangeDeletions.NOT_COVERED;
+    private long ignoredUpTo;
+    private BucketKey bound;
+
+    /**
+     * @param newerThan deletions up to this sequence number may be ignored
+     * @param sequenceMax the newest sequence number that the reader sees
+     */
+    public CoverQuery(BucketKey key, long newerThan, long sequenceMax, boolean reversed) {
+        this.key = key;
+        this.newerThan = newerThan;
+        this.sequenceMax = sequenceMax;
+        this.reversed = reversed;
+        this.bound = reversed ? BucketKey.startOf(key.bucket()) : BucketKey.endOf(key.bucket());
+    }
+
+    public BucketKey key() {
+        return key;
+    }
+
+    long sequenceMax() {
+        return sequenceMax;
+    }
+
+    /** Returns whether deletions up to a sequence number must be searched; notes it if not. */
+    public boolean needs(long newest) {
+        if (newest <= newerThan) {
+            ignoredUpTo = Math.max(ignoredUpTo, newest);
+        }
+        return newest > newerThan;
+    }
+
+    /** Reports a key at which the answer may change, on either side of the queried key. */
+    public void mayChangeAt(BucketKey boundary) {
+        boolean isNearer =
+                reversed
+                        ? boundary.compareTo(key) <= 0 && boundary.compareTo(bound) > 0
+                        : boundary.compareTo(key) > 0 && boundary.compareTo(bound) < 0;
+        if (isNearer) {
+            bound = boundary;
+        }
+    }
+
+    void found(long sequence) {
+        covering = sequence;
+    }
+
+    public boolean isCovered() {
+        return covering != RangeDeletions.NOT_COVERED;
+    }
+
+    /** Returns the sequence number of the deletion, or {@link RangeDeletions#NOT_COVERED}. */
+    public long covering() {
+        return covering;
+    }
+
+    /** Returns the end of the answer's key range: exclusive, or inclusive if reversed. */
+    public BucketKey bound() {
+        return bound;
+    }
+
+    /** Returns whether the answer also decides about a later operation of the scan. */
+    public boolean decides(Operation operation, long sequence) {
+        return sequence >= ignoredUpTo && bound.isAheadOf(operation, reversed);
+    }
+}

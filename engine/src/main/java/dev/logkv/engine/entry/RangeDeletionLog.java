@@ -1,0 +1,141 @@
+package dev.logkv.engine.entry;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The range deletions of a memtable, in sequence order. One thread appends, and any number read.
+ *
+ * <p>Appending does not sort. A reader checks the newest few deletions one by one, and stops at
+ * those that are older than the operation in question. Only if it needs more does it sort them into
+ * groups, each at least twice as large as the next newer one. A deletion is thus sorted O(log n)
+ * times, and a search looks into O(log n) groups.
+ */
+public final class RangeDeletionLog {
+
+    /** Checking this many deletions one by one is cheaper than sorting them. */
+    private static final int UNSORTED_MAX = 16;
+
+    /** Approximate heap bytes of a sorted deletion, without its keys. */
+    private static final long OBJECT_BYTES = 200;
+
+    /** The deletions from {@code start} to {@code end}, exclusive, and a link to older groups. */
+    private record Group(RangeDeletions sorted, int start, int end, @Nullable Group older) {}
+
+    private final Object sorting = new Object();
+
+    /** Replaced before {@link #count} grows, and read after it. */
+    private volatile RangeDeletion[] deletions = {};
+
+    private volatile int count;
+    private volatile long bytes;
+    private volatile @Nullable Group newestGroup;
+
+    /** Appends a deletion that is newer than all others. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    public void add(RangeDeletion deletion) {
+        if (count == deletions.length) {
+            deletions = Arrays.copyOf(deletions, Math.max(UNSORTED_MAX, 2 * count));
+        }
+        deletions[count] = deletion;
+        bytes += OBJECT_BYTES + deletion.from().key().length + deletion.to().key().length;
+        count++;
+    }
+
+    /**
+     * Returns the sequence number of the newest deletion that covers a key, or {@link
+     * RangeDeletions#NOT_COVERED}.
+     *
+     * @param newerThan deletions up to this sequence number may be ignored
+     * @param sequenceMax the newest sequence number that the reader sees
+     */
+    public long covering(int bucket, byte[] key, long newerThan, long sequenceMax) {
+        CoverQuery query =
+                new CoverQuery(new BucketKey(bucket, key), newerThan, sequenceMax, false);
+        search(query);
+        return query.covering();
+    }
+
+    /** Answers a query, newest deletion first. */
+    public void search(CoverQuery query) {
+        int end = countUpTo(query.sequenceMax());
+        RangeDeletion[] all = deletions;
+        Group group = newestGroup;
+        int sortedEnd = group == null ? 0 : group.end();
+        int next = end;
+        for (; next > Math.max(sortedEnd, end - UNSORTED_MAX); next--) {
+            if (!query.needs(all[next - 1].sequence()) || all[next - 1].answers(query)) {
+                return;
+            }
+        }
+        if (next == 0 || !query.needs(all[next - 1].sequence())) {
+            return;
+        }
+        group = next > sortedEnd ? sortUpTo(end) : group;
+        for (; group != null && !query.isCovered(); group = group.older()) {
+            if (group.start() < end && query.needs(group.sorted().sequenceMax())) {
+                group.sorted().search(query);
+            }
+        }
+    }
+
+    /** Returns the deletions after one sequence number and up to another, oldest first. */
+    public List<RangeDeletion> between(long newerThan, long sequenceMax) {
+        int end = countUpTo(sequenceMax);
+        return List.of(Arrays.copyOfRange(deletions, Math.min(countUpTo(newerThan), end), end));
+    }
+
+    /** Returns the deleted parts of a key range; they may overlap. */
+    public List<RangeDeletion> within(BucketKey from, BucketKey to) {
+        List<RangeDeletion> parts = new ArrayList<>();
+        for (Group group = sortUpTo(count); group != null; group = group.older()) {
+            parts.addAll(group.sorted().newestWithin(from, to));
+        }
+        return parts;
+    }
+
+    public boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Returns the approximate heap usage, in bytes. */
+    public long bytes() {
+        return bytes;
+    }
+
+    private int countUpTo(long sequenceMax) {
+        int high = count;
+        RangeDeletion[] all = deletions;
+        int low = high > 0 && all[high - 1].sequence() <= sequenceMax ? high : 0;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (all[middle].sequence() <= sequenceMax) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private @Nullable Group sortUpTo(int end) {
+        synchronized (sorting) {
+            Group older = newestGroup;
+            int start = older == null ? 0 : older.end();
+            if (start >= end) {
+                return older;
+            }
+            List<RangeDeletion> members =
+                    new ArrayList<>(Arrays.asList(deletions).subList(start, end));
+            while (older != null && older.end() - older.start() < 2 * members.size()) {
+                members.addAll(older.sorted().all());
+                start = older.start();
+                older = older.older();
+            }
+            newestGroup = new Group(RangeDeletions.of(members), start, end, older);
+            return newestGroup;
+        }
+    }
+}

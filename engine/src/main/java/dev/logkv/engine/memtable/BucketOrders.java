@@ -1,0 +1,53 @@
+package dev.logkv.engine.memtable;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link BucketOrder}s of a memtable. Each bucket has its own, so that a scan never sorts the
+ * writes to other buckets. One thread writes, and any number read.
+ */
+final class BucketOrders {
+
+    /** The bucket of entries that scans do not show: range deletions. */
+    static final int NO_BUCKET = -1;
+
+    private static final int RECENT = 64;
+
+    private final Map<Integer, BucketOrder> byBucket = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+
+    // Used by the writer only.
+    /** Spares a writer that alternates between buckets the lookup, which boxes. */
+    private final @Nullable BucketOrder[] recent = new BucketOrder[RECENT];
+
+    private @Nullable BucketOrder open;
+
+    /** Assigns the entries from a number on to a bucket. For the writer. */
+    void switchTo(int bucket, int number) {
+        BucketOrder next = null;
+        if (bucket != NO_BUCKET) {
+            next = recent[bucket % RECENT];
+            if (next == null || next.bucket != bucket) {
+                next = byBucket.computeIfAbsent(bucket, id -> new BucketOrder(id, bytes));
+                recent[bucket % RECENT] = next;
+            }
+            next.addBound(number);
+        }
+        if (open != null) {
+            open.addBound(number);
+        }
+        open = next;
+    }
+
+    @Nullable BucketOrder of(int bucket) {
+        return byBucket.get(bucket);
+    }
+
+    /** Returns the approximate heap usage, in bytes. */
+    long bytes() {
+        return bytes.get();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.logkv.engine.memtable;
+
+import dev.logkv.engine.entry.OperationKind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many keys a range of a memtable has.
+ *
+ * @param keys the number of keys, deleted ones included
+ * @param net about how many of them add an entry to older data, less those that delete one
+ */
+public record KeyCount(long keys, double net) {
+
+    static final KeyCount NONE = new KeyCount(0, 0);
+
+    private static final int SAMPLES = 256;
+
+    /** Multiples of the golden ratio spread the samples evenly, but at no regular distance. */
+    private static final double SPREAD = 0.618033988749895;
+
+    /** Counts the keys between two bounds, of which the upper one is exclusive, or null. */
+    static KeyCount of(KeyNode root, byte[] from, byte @Nullable [] to, EntryTable entries) {
+        int start = rank(root, from, entries);
+        int keys = (to == null ? root.keys : rank(root, to, entries)) - start;
+        int samples = Math.min(keys, SAMPLES);
+        int sum = 0;
+        for (int i = 0; i < samples; i++) {
+            double fraction = (i + i * SPREAD % 1) / samples;
+            int number = select(root, start + (int) (keys * fraction));
+            if (entries.peek(number).kind() != OperationKind.DELETE) {
+                sum++;
+            } else if (entries.previous(number) < 0) {
+                sum--;
+            }
+        }
+        return keys <= 0 ? NONE : new KeyCount(keys, (double) keys * sum / samples);
+    }
+
+    private static int rank(KeyNode node, byte[] key, EntryTable entries) {
+        if (node.isLeaf()) {
+            return node.countBefore(key, entries);
+        }
+        int index = node.childFor(key, entries);
+        int before = 0;
+        for (int i = 0; i < index; i++) {
+            before += node.children()[i].keys;
+        }
+        return before + rank(node.children()[index], key, entries);
+    }
+
+    private static int select(KeyNode node, int rank) {
+        if (node.isLeaf()) {
+            return node.number(rank);
+        }
+        int index = 0;
+        int left = rank;
+        while (left >= node.children()[index].keys) {
+            left -= node.children()[index++].keys;
+        }
+        return select(node.children()[index], left);
+    }
+}

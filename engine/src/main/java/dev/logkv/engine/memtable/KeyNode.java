@@ -1,0 +1,181 @@
+package dev.logkv.engine.memtable;
+
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.entry.Keys;
+import dev.logkv.engine.entry.Operation;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable node of a B+tree over the keys of one bucket in a memtable.
+ *
+ * <p>A leaf has one slot per key, with the number of the key's newest entry. An inner node has one
+ * slot per child, with an entry on the child's first key. The keys stay in the log. To spare most
+ * reads there, a node stores the prefix that its keys share, and each slot the four bytes after it.
+ *
+ * <p>An inner node's first child also receives all smaller keys, so its slot is no lower bound.
+ */
+final class KeyNode {
+
+    static final int SLOTS_MAX = 32;
+
+    /** Longer common prefixes are cut, which bounds a node's size. */
+    private static final int PREFIX_BYTES_MAX = 1024;
+
+    /** Approximate heap bytes of a node with empty arrays, and its parent's reference. */
+    private static final int OBJECT_BYTES = 80;
+
+    private final byte[] prefix;
+
+    /** Four key bytes in the high half, the entry number in the low half. */
+    final long[] slots;
+
+    /** Null in a leaf. */
+    private final KeyNode @Nullable [] children;
+
+    /** The greatest entry number in this subtree. */
+    final int newest;
+
+    /** The number of keys in this subtree. */
+    final int keys;
+
+    private KeyNode(
+            byte[] prefix, long[] slots, KeyNode @Nullable [] children, int newest, int keys) {
+        this.keys = keys;
+        this.prefix = prefix;
+        this.slots = slots;
+        this.children = children;
+        this.newest = newest;
+    }
+
+    /**
+     * Builds a node from the keys in the log.
+     *
+     * @param slots with entry numbers in key order; they are completed and kept
+     */
+    static KeyNode of(long[] slots, KeyNode @Nullable [] children, EntryTable entries) {
+        entries.touch(slots, 0, slots.length);
+        MemorySegment log = entries.log();
+        Operation first = entries.read((int) slots[0], new Operation());
+        Operation last = entries.peek((int) slots[slots.length - 1]);
+        int common =
+                Keys.commonBytes(
+                        log,
+                        first.keyOffset(),
+                        Math.min(first.keyBytes(), PREFIX_BYTES_MAX),
+                        log,
+                        last.keyOffset(),
+                        last.keyBytes());
+        int newest = 0;
+        int keys = 0;
+        for (int i = 0; i < slots.length; i++) {
+            int number = (int) slots[i];
+            Operation key = entries.peek(number);
+            slots[i] =
+                    slot(
+                            Keys.prefix(log, key.keyOffset() + common, key.keyBytes() - common),
+                            number);
+            newest = Math.max(newest, children == null ? number : children[i].newest);
+            keys += children == null ? 1 : children[i].keys;
+        }
+        return new KeyNode(
+                Bytes.copy(log, first.keyOffset(), common), slots, children, newest, keys);
+    }
+
+    /** Returns this leaf with other slots, which come from its own and from {@link #slotFor}. */
+    KeyNode withSlots(long[] changed, int newestNumber) {
+        return new KeyNode(prefix, changed, null, newestNumber, changed.length);
+    }
+
+    /** Returns this inner node with as many other children, over the same key ranges. */
+    KeyNode withChildren(KeyNode[] changed, int newestNumber, int addedKeys) {
+        return new KeyNode(prefix, slots, changed, newestNumber, keys + addedKeys);
+    }
+
+    boolean isLeaf() {
+        return children == null;
+    }
+
+    KeyNode[] children() {
+        return Objects.requireNonNull(children);
+    }
+
+    int size() {
+        return slots.length;
+    }
+
+    int number(int index) {
+        return (int) slots[index];
+    }
+
+    boolean sharesPrefix(byte[] key) {
+        return compareToPrefix(key) == 0;
+    }
+
+    /** Returns the slot for a key that {@linkplain #sharesPrefix shares the prefix}. */
+    long slotFor(byte[] key, int number) {
+        return slot(Keys.prefix(key, prefix.length), number);
+    }
+
+    /** Returns the index of a key, or the bitwise complement of the index at which it belongs. */
+    int search(byte[] key, EntryTable entries) {
+        int outside = compareToPrefix(key);
+        if (outside != 0) {
+            return outside < 0 ? ~0 : ~slots.length;
+        }
+        long head = Keys.prefix(key, prefix.length) >>> Integer.SIZE;
+        int low = 0;
+        int high = slots.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int order = Long.compare(slots[middle] >>> Integer.SIZE, head);
+            if (order == 0) {
+                Operation other = entries.peek(number(middle));
+                order =
+                        Keys.compare(
+                                other.bytes(),
+                                other.keyOffset(),
+                                other.keyBytes(),
+                                key,
+                                prefix.length);
+            }
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return ~low;
+    }
+
+    /** Returns how many keys of this leaf are before a key. */
+    int countBefore(byte[] key, EntryTable entries) {
+        int index = search(key, entries);
+        return index < 0 ? ~index : index;
+    }
+
+    /** Returns the index of the child to which a key belongs. */
+    int childFor(byte[] key, EntryTable entries) {
+        int index = search(key, entries);
+        return index < 0 ? Math.max(0, ~index - 1) : index;
+    }
+
+    /** Returns the approximate heap usage without the children, in bytes. */
+    long bytes() {
+        return OBJECT_BYTES + prefix.length + (long) slots.length * Long.BYTES;
+    }
+
+    private int compareToPrefix(byte[] key) {
+        return Arrays.compareUnsigned(
+                key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length);
+    }
+
+    private static long slot(long keyBytes, int number) {
+        return (keyBytes & -1L << Integer.SIZE) | number;
+    }
+}

@@ -1,0 +1,183 @@
+package dev.logkv.engine.memtable;
+
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.entry.Keys;
+import dev.logkv.engine.entry.Operation;
+import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Inserts a sorted batch of entries into a tree of {@link KeyNode}s. It copies each affected node
+ * once and leaves the old tree intact for its readers.
+ */
+final class TreeUpdate {
+
+    /** The upper fence of the last node of each level. */
+    private static final int NO_FENCE = -1;
+
+    private final EntryTable entries;
+
+    /** Entry numbers in key order, one per key, all newer than the tree. */
+    private final int[] batch;
+
+    private final int batchSize;
+
+    /** The next entry of the batch, and its key. */
+    private int next;
+
+    private byte[] key = {};
+
+    private long addedBytes;
+
+    /**
+     * @param sorted entry numbers in internal order; overwritten here
+     */
+    TreeUpdate(EntryTable entries, int[] sorted) {
+        this.entries = entries;
+        this.batch = sorted;
+        int size = 0;
+        int olderVersion = -1;
+        for (int number : sorted) {
+            if (number != olderVersion) {
+                batch[size++] = number;
+            }
+            olderVersion = entries.previous(number);
+        }
+        this.batchSize = size;
+    }
+
+    /** Returns the root of the updated tree. */
+    KeyNode applyTo(@Nullable KeyNode root) {
+        KeyNode[] level;
+        if (root == null) {
+            level = build(batchSize, i -> batch[i], null);
+        } else {
+            loadKey();
+            level = insert(root, NO_FENCE);
+        }
+        while (level.length > 1) {
+            level = parentsOf(level);
+        }
+        return level[0];
+    }
+
+    /** Returns by how many bytes the tree has grown. */
+    long addedBytes() {
+        return addedBytes;
+    }
+
+    /**
+     * Inserts the next entry, and those after it that are before a fence.
+     *
+     * @param fence an entry on the first key after the node
+     * @return the nodes that replace it
+     */
+    private KeyNode[] insert(KeyNode node, int fence) {
+        addedBytes -= node.bytes();
+        return node.isLeaf() ? insertIntoLeaf(node, fence) : insertIntoChildren(node, fence);
+    }
+
+    private KeyNode[] insertIntoLeaf(KeyNode leaf, int fence) {
+        long[] slots = new long[leaf.size() + 1];
+        int size = 0;
+        int copied = 0;
+        boolean keepsPrefix = true;
+        int newest = 0;
+        do {
+            int found = leaf.search(key, entries);
+            int index = found < 0 ? ~found : found;
+            if (size + leaf.size() - copied == slots.length) {
+                slots = Arrays.copyOf(slots, 2 * slots.length);
+            }
+            System.arraycopy(leaf.slots, copied, slots, size, index - copied);
+            size += index - copied;
+            copied = found < 0 ? index : index + 1;
+            int number = batch[next++];
+            keepsPrefix = keepsPrefix && leaf.sharesPrefix(key);
+            slots[size++] = keepsPrefix ? leaf.slotFor(key, number) : number;
+            newest = Math.max(newest, number);
+            loadKey();
+        } while (isNextBefore(fence));
+        System.arraycopy(leaf.slots, copied, slots, size, leaf.size() - copied);
+        size += leaf.size() - copied;
+        long[] all = size == slots.length ? slots : Arrays.copyOf(slots, size);
+        return keepsPrefix && size <= KeyNode.SLOTS_MAX
+                ? counted(leaf.withSlots(all, newest))
+                : build(size, i -> (int) all[i], null);
+    }
+
+    private KeyNode[] insertIntoChildren(KeyNode node, int fence) {
+        KeyNode[] children = node.children().clone();
+        int newest = 0;
+        int addedKeys = 0;
+        do {
+            int index = node.childFor(key, entries);
+            int childFence = index + 1 < node.size() ? node.number(index + 1) : fence;
+            KeyNode[] replacement = insert(node.children()[index], childFence);
+            children = replace(children, index + children.length - node.size(), replacement);
+            newest = Math.max(newest, replacement[0].newest);
+            addedKeys += replacement[0].keys - node.children()[index].keys;
+        } while (isNextBefore(fence));
+        return children.length == node.size()
+                ? counted(node.withChildren(children, newest, addedKeys))
+                : parentsOf(children);
+    }
+
+    private static KeyNode[] replace(KeyNode[] nodes, int index, KeyNode[] replacement) {
+        KeyNode[] result = nodes;
+        if (replacement.length > 1) {
+            result = Arrays.copyOf(nodes, nodes.length + replacement.length - 1);
+            System.arraycopy(
+                    nodes, index + 1, result, index + replacement.length, nodes.length - index - 1);
+        }
+        System.arraycopy(replacement, 0, result, index, replacement.length);
+        return result;
+    }
+
+    private KeyNode[] parentsOf(KeyNode[] children) {
+        return build(children.length, i -> children[i].number(0), children);
+    }
+
+    /** Divides entries evenly among as few nodes as possible. */
+    private KeyNode[] build(int count, IntUnaryOperator numberAt, KeyNode @Nullable [] children) {
+        KeyNode[] nodes = new KeyNode[Math.ceilDiv(count, KeyNode.SLOTS_MAX)];
+        int from = 0;
+        for (int i = 0; i < nodes.length; i++) {
+            int to = (int) ((i + 1L) * count / nodes.length);
+            long[] slots = new long[to - from];
+            for (int slot = 0; slot < slots.length; slot++) {
+                slots[slot] = numberAt.applyAsInt(from + slot);
+            }
+            KeyNode[] part = children == null ? null : Arrays.copyOfRange(children, from, to);
+            nodes[i] = KeyNode.of(slots, part, entries);
+            from = to;
+        }
+        return counted(nodes);
+    }
+
+    private KeyNode[] counted(KeyNode... nodes) {
+        for (KeyNode node : nodes) {
+            addedBytes += node.bytes();
+        }
+        return nodes;
+    }
+
+    private void loadKey() {
+        if (next < batchSize) {
+            if (next % EntryTable.BATCH == 0) {
+                entries.touch(batch, next, Math.min(next + EntryTable.BATCH, batchSize));
+            }
+            Operation operation = entries.peek(batch[next]);
+            key = Bytes.copy(operation.bytes(), operation.keyOffset(), operation.keyBytes());
+        }
+    }
+
+    private boolean isNextBefore(int fence) {
+        if (next == batchSize || fence == NO_FENCE) {
+            return next < batchSize;
+        }
+        Operation end = entries.peek(fence);
+        return Keys.compare(end.bytes(), end.keyOffset(), end.keyBytes(), key) > 0;
+    }
+}

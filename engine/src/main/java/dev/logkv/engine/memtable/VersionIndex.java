@@ -1,0 +1,77 @@
+package dev.logkv.engine.memtable;
+
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.entry.BucketKey;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Finds the version of a key that an old snapshot sees. It follows the key's chain of versions; if
+ * that is long, it copies the chain into an array once, and searches the array from then on.
+ * Thread-safe.
+ */
+final class VersionIndex {
+
+    /** Following this many links is cheaper than a lookup. */
+    private static final int LINKS_MAX = 16;
+
+    /** Approximate heap bytes of an indexed key, without the key and its versions. */
+    private static final int OBJECT_BYTES = 120;
+
+    private final Map<BucketKey, Versions> byKey = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Returns the newest version before an entry number, starting at a version, or -1. */
+    int newestBefore(int numberEnd, int newest, EntryTable entries) {
+        int number = newest;
+        for (int links = 0; number >= numberEnd; links++) {
+            if (links == LINKS_MAX) {
+                BucketKey key = BucketKey.of(entries.peek(number));
+                MappedReads.settle(); // an unreadable key would lead to another key's versions
+                return byKey.computeIfAbsent(key, Versions::new)
+                        .newestBefore(numberEnd, number, entries);
+            }
+            number = entries.previous(number);
+        }
+        return number;
+    }
+
+    /** Returns the approximate heap usage, in bytes. */
+    long bytes() {
+        return bytes.get();
+    }
+
+    /** The entry numbers of a key, ascending from its first. */
+    private final class Versions {
+
+        private int[] numbers = {};
+        private int count;
+
+        Versions(BucketKey key) {
+            bytes.addAndGet((long) OBJECT_BYTES + key.key().length);
+        }
+
+        synchronized int newestBefore(int numberEnd, int newest, EntryTable entries) {
+            int last = count == 0 ? -1 : numbers[count - 1];
+            int added = 0;
+            for (int number = newest; number > last; number = entries.previous(number)) {
+                added++;
+            }
+            if (count + added > numbers.length) {
+                int before = numbers.length;
+                numbers = Arrays.copyOf(numbers, Math.max(count + added, 2 * count));
+                bytes.addAndGet((long) (numbers.length - before) * Integer.BYTES);
+            }
+            for (int i = count + added - 1, number = newest; i >= count; i--) {
+                numbers[i] = number;
+                number = entries.previous(number);
+            }
+            count += added;
+            int found = Arrays.binarySearch(numbers, 0, count, numberEnd);
+            int index = (found < 0 ? ~found : found) - 1;
+            return index < 0 ? -1 : numbers[index];
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.logkv.engine.read;
+
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.Operation;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows one scan through a set of {@link Gaps}: it finds those that the scan can skip, and
+ * reports a new one where the scan has wasted enough steps. Not thread-safe.
+ */
+final class GapTracker {
+
+    /** Recording a gap pays off from about this many wasted steps. */
+    private static final int WASTE_MAX = 16;
+
+    /** A skip seeks in several sources, and counts as this many steps. */
+    static final int SKIP_STEPS = 4;
+
+    private final Gaps known;
+    private final Consumer<Gap> found;
+    private final boolean reversed;
+    private final long sequence;
+    private final long nowMillis;
+
+    /** The first known gap that the scan has not left, once it was looked up. */
+    private @Nullable Gap ahead;
+
+    private boolean hasLookedAhead;
+
+    // The gap that the scan is in.
+    private boolean isOpen;
+
+    /** Its start, or null if it starts at {@link #firstKey}, which is only copied when needed. */
+    private @Nullable BucketKey start;
+
+    private final Operation firstKey = new Operation();
+    private long waste;
+    private long skippedEntries;
+    private long expiryMillis;
+    private @Nullable Gap firstSkipped;
+    private @Nullable Gap lastSkipped;
+
+    /**
+     * @param found receives new gaps
+     * @param sequence the sequence number to record in them
+     * @param start the bound at which the scan starts
+     */
+    GapTracker(
+            Gaps known,
+            Consumer<Gap> found,
+            boolean reversed,
+            long sequence,
+            long nowMillis,
+            BucketKey start) {
+        this.known = known;
+        this.found = found;
+        this.reversed = reversed;
+        this.sequence = sequence;
+        this.nowMillis = nowMillis;
+        open(start);
+    }
+
+    /** Returns the gap in which the scan starts, or null. */
+    @Nullable Gap at(BucketKey bound) {
+        Gap gap = lookAhead(bound);
+        int order = gap == null ? 0 : gap.start(reversed).compareTo(bound);
+        return (reversed ? order >= 0 : order <= 0) ? ifValid(gap) : null;
+    }
+
+    /** Returns the gap that contains a key, or null. Keys must come in the scan's order. */
+    @Nullable Gap at(Operation key) {
+        Gap gap = ahead;
+        if (!hasLookedAhead || (gap != null && !gap.end(reversed).isAheadOf(key, reversed))) {
+            gap = known.isEmpty() ? null : lookAhead(BucketKey.boundBefore(key, reversed));
+        }
+        return gap == null || gap.start(reversed).isAheadOf(key, reversed) ? null : ifValid(gap);
+    }
+
+    private @Nullable Gap lookAhead(BucketKey bound) {
+        hasLookedAhead = true;
+        ahead = known.firstFrom(bound, reversed);
+        return ahead;
+    }
+
+    private @Nullable Gap ifValid(@Nullable Gap gap) {
+        return gap != null && gap.expiryMillis <= nowMillis ? gap : null;
+    }
+
+    /** Notes that a key is dead, and how many steps the scan has wasted on it. */
+    void passed(Operation key, int steps) {
+        if (!isOpen) {
+            open(null);
+            firstKey.copyFrom(key);
+        }
+        waste += steps;
+    }
+
+    /** Notes that the last key is dead because it expired at a time. */
+    void reliesOn(long expiredMillis) {
+        expiryMillis = Math.max(expiryMillis, expiredMillis);
+    }
+
+    /** Notes that the scan skips a known gap, from its start or from a key that it has passed. */
+    void skipped(Gap gap) {
+        if (gap == lastSkipped) {
+            return;
+        }
+        if (firstSkipped == null) {
+            firstSkipped = gap;
+            waste = Math.max(0, waste - 1); // the step that led to the gap is unavoidable
+        } else {
+            waste += SKIP_STEPS;
+        }
+        lastSkipped = gap;
+        skippedEntries += gap.entries;
+        reliesOn(gap.expiryMillis);
+        if (gap.credit < gap.entries) {
+            gap.credit = gap.entries;
+        }
+    }
+
+    /** Ends the current gap, if any, before a key. */
+    void endBefore(Operation key) {
+        if (isOpen && close()) {
+            report(BucketKey.boundBefore(key, reversed));
+        }
+    }
+
+    /** Ends the current gap, if any, at a bound. */
+    void endAt(BucketKey bound) {
+        if (isOpen && close()) {
+            report(bound);
+        }
+    }
+
+    private void open(@Nullable BucketKey bound) {
+        isOpen = true;
+        start = bound;
+        waste = 0;
+        skippedEntries = 0;
+        expiryMillis = Long.MIN_VALUE;
+        firstSkipped = null;
+        lastSkipped = null;
+    }
+
+    /** Returns whether the gap is worth recording. An outdated one collects the waste of scans. */
+    private boolean close() {
+        isOpen = false;
+        Gap outdated = firstSkipped;
+        if (waste >= WASTE_MAX || waste == 0 || outdated == null) {
+            return waste >= WASTE_MAX;
+        }
+        int total = outdated.waste + (int) waste;
+        outdated.waste = total % WASTE_MAX;
+        return total >= WASTE_MAX;
+    }
+
+    private void report(BucketKey end) {
+        BucketKey first = start == null ? BucketKey.boundBefore(firstKey, reversed) : start;
+        found.accept(
+                new Gap(
+                        reversed ? end : first,
+                        reversed ? first : end,
+                        sequence,
+                        expiryMillis,
+                        skippedEntries + waste));
+    }
+}

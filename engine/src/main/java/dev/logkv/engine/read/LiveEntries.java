@@ -1,0 +1,298 @@
+package dev.logkv.engine.read;
+
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.CoverQuery;
+import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.MergingCursor;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.entry.SkippingCursor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The live entries of a key range: it merges the sources of a view, picks the version of each key
+ * that the reader sees, and passes the dead keys. A key is dead if that version is a tombstone, has
+ * expired or is covered by a range deletion, or if all its versions are too new.
+ *
+ * <p>Dead keys are skipped where a range deletion or a {@link Gap} allows it, and else stepped over
+ * and recorded as a gap. A transaction's own deletions are tracked apart, and end a gap of
+ * committed data, so that other readers never rely on them. Not thread-safe.
+ */
+final class LiveEntries {
+
+    /** A key with more versions than this is resolved by a point lookup. */
+    private static final int VERSIONS_MAX = 8;
+
+    /** Steps until the next attempt to skip a gap in which a table has newer entries. */
+    private static final int RETRY_STEPS = 16;
+
+    /** In place of a sequence number: the reader sees no version of the key. */
+    private static final long INVISIBLE = -1;
+
+    private final View view;
+    private final KeyRange range;
+    private final boolean reversed;
+    private final long visible;
+    private final long nowMillis;
+    private final long hashSeed;
+    private final MergingCursor merge;
+    private final int sourceCount;
+    private final GapTracker gaps;
+
+    /** Null unless the scan is in a transaction that has deleted something. */
+    private final @Nullable GapTracker hidden;
+
+    /** Null if the view has no range deletions. */
+    private final @Nullable ScanDeletions deletions;
+
+    /** Whether sequence numbers matter, for visibility or range deletions. */
+    private final boolean needsSequences;
+
+    private final Operation current = new Operation();
+    private boolean isStarted;
+
+    /** Whether the merge is at an operation, and whether that is past the current key. */
+    private boolean hasEntry;
+
+    private boolean isKeyPassed;
+    private int retrySteps;
+
+    /**
+     * What a scan reads at.
+     *
+     * @param gaps taken from the hints before the view was pinned
+     */
+    record Reader(
+            View view, long visible, long nowMillis, SkipHints hints, Gaps gaps, long hashSeed) {}
+
+    /**
+     * @param sources newest first; null for those that have nothing to show
+     */
+    LiveEntries(
+            Reader reader,
+            KeyRange range,
+            @Nullable SkippingCursor[] sources,
+            ScanDeletions all,
+            Overlay overlay) {
+        this.view = reader.view();
+        this.range = range;
+        this.reversed = range.reversed();
+        this.visible = reader.visible();
+        this.nowMillis = reader.nowMillis();
+        this.hashSeed = reader.hashSeed();
+        this.deletions = view.hasRangeDeletions() ? all : null;
+        this.sourceCount = sources.length;
+        this.merge = MergingCursor.ofSkipping(sources, reversed);
+        this.needsSequences = deletions != null || view.lastSequence() > visible;
+        // A view that was just replaced lacks the newest visible operations.
+        long sequence = Math.min(visible, view.active().lastSequence());
+        BucketKey start = start();
+        Consumer<Gap> record =
+                gap -> {
+                    ReadPath.settle(view);
+                    reader.hints().add(gap);
+                };
+        this.gaps = new GapTracker(reader.gaps(), record, reversed, sequence, nowMillis, start);
+        Consumer<Gap> widen =
+                gap -> {
+                    ReadPath.settle(view);
+                    overlay.widened().accept(gap);
+                };
+        this.hidden =
+                overlay.hidden().isEmpty()
+                        ? null
+                        : new GapTracker(
+                                overlay.hidden(),
+                                widen,
+                                reversed,
+                                Long.MAX_VALUE,
+                                nowMillis,
+                                start);
+    }
+
+    private BucketKey start() {
+        return reversed ? range.end() : range.first();
+    }
+
+    /** Returns the live entry: always the same view, which {@link #next} moves. */
+    Operation current() {
+        return current;
+    }
+
+    boolean next() {
+        if (isStarted) {
+            passKey();
+        } else {
+            begin();
+        }
+        while (hasEntry) {
+            long sequence = reversed ? resolveReversed() : resolveForward();
+            if (!skipIfHidden() && !passIfDead(sequence)) {
+                gaps.endBefore(current);
+                if (hidden != null) {
+                    hidden.endBefore(current);
+                }
+                return true;
+            }
+        }
+        BucketKey end = reversed ? range.first() : range.end();
+        gaps.endAt(end);
+        if (hidden != null) {
+            hidden.endAt(end);
+        }
+        return false;
+    }
+
+    private void begin() {
+        isStarted = true;
+        isKeyPassed = true;
+        Gap gap = gaps.at(start());
+        if (gap == null) {
+            hasEntry = merge.next();
+        } else {
+            skip(gap);
+        }
+    }
+
+    /**
+     * Makes the reader's version of the next key current. It comes first, after those too new.
+     *
+     * @return its sequence number, if that matters, or {@link #INVISIBLE}
+     */
+    private long resolveForward() {
+        isKeyPassed = false;
+        for (int versions = 0; versions < VERSIONS_MAX; versions++) {
+            current.copyFrom(merge.operation());
+            long sequence = needsSequences ? merge.sequence() : visible;
+            if (sequence <= visible) {
+                return sequence;
+            }
+            if (!nextVersion()) {
+                return INVISIBLE;
+            }
+        }
+        return lookUp();
+    }
+
+    /** Does the same in reverse, where the reader's version comes after the older ones. */
+    private long resolveReversed() {
+        long newest = INVISIBLE;
+        for (int versions = 0; versions < VERSIONS_MAX; versions++) {
+            long sequence = needsSequences ? merge.sequence() : visible;
+            if (sequence <= visible) {
+                newest = sequence;
+            }
+            if (sequence <= visible || versions == 0) {
+                current.copyFrom(merge.operation());
+            }
+            if (!nextVersion()) {
+                return newest;
+            }
+        }
+        return lookUp();
+    }
+
+    /** Moves the merge, and returns whether it is still at the current key. */
+    private boolean nextVersion() {
+        hasEntry = merge.next();
+        isKeyPassed = !hasEntry || !current.isOnKeyOf(merge.operation());
+        return !isKeyPassed;
+    }
+
+    private long lookUp() {
+        BucketKey key = BucketKey.of(current);
+        long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
+        Operation found = ReadPath.findVisible(view, hash, key.bucket(), key.key(), visible);
+        seekPastKey();
+        if (found == null) {
+            return INVISIBLE;
+        }
+        current.copyFrom(found);
+        return visible;
+    }
+
+    /** Moves the merge past the remaining versions of the current key. */
+    private void passKey() {
+        for (int versions = 0; !isKeyPassed && nextVersion(); versions++) {
+            if (versions == VERSIONS_MAX) {
+                seekPastKey();
+            }
+        }
+    }
+
+    private void seekPastKey() {
+        hasEntry = merge.skip(BucketKey.boundBefore(current, !reversed), Long.MAX_VALUE, 0);
+        isKeyPassed = true;
+    }
+
+    /** Skips the current key and its neighbors if the transaction has deleted it. */
+    private boolean skipIfHidden() {
+        Gap own = hidden == null ? null : hidden.at(current);
+        if (hidden == null || own == null) {
+            return false;
+        }
+        gaps.endBefore(current);
+        hidden.passed(current, 1);
+        hidden.skipped(own);
+        passKey();
+        hasEntry = merge.skip(own.end(reversed), Long.MAX_VALUE, 0);
+        return true;
+    }
+
+    /** Passes the current key if it is dead, and skips what is known to be dead after it. */
+    private boolean passIfDead(long sequence) {
+        if (deletions != null && sequence != INVISIBLE) {
+            CoverQuery deletion = deletions.hiding(current, sequence);
+            if (deletion != null) {
+                gaps.passed(current, GapTracker.SKIP_STEPS);
+                passKey();
+                if (!skipGap()) {
+                    hasEntry =
+                            merge.skip(
+                                    deletion.bound(),
+                                    deletion.covering(),
+                                    deletions.firstHiddenSource());
+                }
+                return true;
+            }
+        }
+        if (sequence != INVISIBLE && current.isLiveAt(nowMillis)) {
+            return false;
+        }
+        gaps.passed(current, 1);
+        if (sequence != INVISIBLE && OperationKind.isPut(current.kind())) {
+            gaps.reliesOn(current.expiryMillis());
+        }
+        passKey();
+        skipGap();
+        return true;
+    }
+
+    /** Skips the gap that the merge is in, if any, and returns whether it has tried to. */
+    private boolean skipGap() {
+        Gap gap = hasEntry ? gaps.at(merge.operation()) : null;
+        if (gap == null || !isSkippable(gap) || retrySteps-- > 0) {
+            return false;
+        }
+        skip(gap);
+        return true;
+    }
+
+    private void skip(Gap gap) {
+        gaps.skipped(gap);
+        // Without writes since the gap was found, it also holds for entries that are too new.
+        int firstHidden = gap.sequence >= visible ? 0 : sourceCount;
+        hasEntry = merge.skip(gap.end(reversed), gap.sequence, firstHidden);
+        boolean isBlocked =
+                hasEntry
+                        && gap.end(reversed).isAheadOf(merge.operation(), reversed)
+                        && isSkippable(gap);
+        retrySteps = isBlocked ? RETRY_STEPS : 0;
+    }
+
+    private boolean isSkippable(Gap gap) {
+        return gap.sequence >= visible || merge.sequence() <= gap.sequence;
+    }
+}

@@ -1,0 +1,83 @@
+package dev.logkv.engine.read;
+
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.CoverQuery;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.RangeDeletions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the range deletions of a view to one scan. They are searched when a key needs them, and
+ * the answer is reused as far as it holds. Sources are numbered newest first: memtables, then runs.
+ * Not thread-safe.
+ */
+final class ScanDeletions {
+
+    private final View view;
+    private final long sequenceMax;
+    private final boolean reversed;
+
+    private @Nullable CoverQuery last;
+
+    /** The source in which the last search ended. */
+    private int source;
+
+    ScanDeletions(View view, long sequenceMax, boolean reversed) {
+        this.view = view;
+        this.sequenceMax = sequenceMax;
+        this.reversed = reversed;
+    }
+
+    /** Returns the answer that hides an operation, or null if no range deletion does. */
+    @Nullable CoverQuery hiding(Operation operation, long sequence) {
+        CoverQuery query = last;
+        if (query == null || !query.decides(operation, sequence)) {
+            query = new CoverQuery(BucketKey.of(operation), sequence, sequenceMax, reversed);
+            source = search(query, view.memtables.length + view.runs.length);
+            last = query;
+        }
+        return query.covering() > sequence ? query : null;
+    }
+
+    /** Returns the first source that the last answer hides completely. */
+    int firstHiddenSource() {
+        return source + 1;
+    }
+
+    /** Returns whether a transaction's deletions and those in newer sources cover a span. */
+    boolean hideAll(KeySpan span, int inSource, Gaps hidden) {
+        BucketKey key = span.from();
+        while (key.compareTo(span.to()) < 0) {
+            Gap own = hidden.firstFrom(key, false);
+            if (own != null && own.from.compareTo(key) <= 0) {
+                key = own.to;
+            } else {
+                CoverQuery query =
+                        new CoverQuery(key, RangeDeletions.NOT_COVERED, sequenceMax, false);
+                search(query, inSource);
+                if (!query.isCovered()) {
+                    return false;
+                }
+                key = query.bound();
+            }
+        }
+        return true;
+    }
+
+    /** Searches the first sources until one covers the key, and returns its number. */
+    private int search(CoverQuery query, int sources) {
+        int memtables = view.memtables.length;
+        for (int i = 0; i < sources; i++) {
+            if (i < memtables) {
+                view.memtables[i].rangeDeletions().search(query);
+            } else {
+                view.runs[i - memtables].searchDeletions(query);
+            }
+            if (query.isCovered()) {
+                return i;
+            }
+        }
+        return sources;
+    }
+}

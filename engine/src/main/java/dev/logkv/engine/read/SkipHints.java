@@ -1,0 +1,91 @@
+package dev.logkv.engine.read;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Gap}s that scans have found, kept in memory so that later scans skip them.
+ * Thread-safe.
+ *
+ * <p>A reader takes the gaps before its view, sequence number and time, so that none is newer than
+ * what it reads. A snapshot or transaction therefore has a {@linkplain #fork fork}: the gaps that
+ * were known when it began, and those that it finds itself.
+ */
+public final class SkipHints {
+
+    /** The store's gaps take at most this fraction of the memory budget, as do all forks. */
+    private static final int BUDGET_FRACTION = 32;
+
+    private final long bytesMax;
+
+    /** The store's hints if this is a fork, else null. */
+    private final @Nullable SkipHints origin;
+
+    /** What all open forks have added. */
+    private final AtomicLong forkBytes;
+
+    private volatile Gaps gaps;
+
+    // Of a fork; guarded by this.
+    private long addedBytes;
+    private boolean isClosed;
+
+    public SkipHints(long memoryBudget) {
+        this(memoryBudget / BUDGET_FRACTION, null, new AtomicLong(), Gaps.NONE);
+    }
+
+    private SkipHints(long bytesMax, @Nullable SkipHints origin, AtomicLong forkBytes, Gaps gaps) {
+        this.bytesMax = bytesMax;
+        this.origin = origin;
+        this.forkBytes = forkBytes;
+        this.gaps = gaps;
+    }
+
+    /** Returns hints for a reader that stays at the present state. It must {@link #close} them. */
+    public SkipHints fork() {
+        return new SkipHints(bytesMax, this, forkBytes, gaps);
+    }
+
+    Gaps gaps() {
+        return gaps;
+    }
+
+    /** Adds a gap of committed data. It is kept even if it exceeds the limit by itself. */
+    void add(Gap gap) {
+        if (origin != null) {
+            origin.add(gap);
+        }
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            Gaps before = gaps;
+            boolean isFull =
+                    before.bytes() + gap.bytes() > bytesMax
+                            || (addedBytes > gap.bytes() && forkBytes.get() > bytesMax);
+            gaps = (isFull ? before.halved() : before).with(gap);
+            if (origin != null) {
+                charge(Math.max(0, addedBytes + gaps.bytes() - before.bytes()));
+            }
+        }
+    }
+
+    /** Returns the approximate heap usage of the store's hints and its forks, in bytes. */
+    long bytes() {
+        return gaps.bytes() + forkBytes.get();
+    }
+
+    /** Releases a fork. */
+    public synchronized void close() {
+        isClosed = true;
+        gaps = Gaps.NONE;
+        charge(0);
+    }
+
+    private void charge(long bytes) {
+        if (bytes != addedBytes) {
+            forkBytes.addAndGet(bytes - addedBytes);
+            addedBytes = bytes;
+        }
+    }
+}

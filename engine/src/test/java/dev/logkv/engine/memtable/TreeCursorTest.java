@@ -1,0 +1,111 @@
+package dev.logkv.engine.memtable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.SkippingCursor;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TreeCursorTest {
+
+    private static final long FIRST = 1_000;
+    private static final int BUCKET = 2;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void skip_randomBounds_stopsAtTheFirstNewerKeyOrAtTheBound(long seed) {
+        Random random = new Random(seed);
+        TestKeys keys = TestKeys.shape(random);
+        NavigableMap<BucketKey, Long> newest = new TreeMap<>();
+        try (TestLog log = new TestLog(16 << 20);
+                Memtable memtable = new Memtable(new MemtableMemory(0), log.bytes(), FIRST, 7)) {
+            for (int round = 0; round < 120; round++) {
+                for (int i = random.nextInt(round % 30 == 0 ? 3_000 : 8); i >= 0; i--) {
+                    BucketKey key = new BucketKey(BUCKET, keys.next(random));
+                    put(log, memtable, key.bucket(), key.key());
+                    newest.put(key, memtable.lastSequence());
+                }
+                assertSkips(random, keys, memtable, newest);
+                assertThat(count(memtable).keys()).isEqualTo(newest.size());
+            }
+        }
+    }
+
+    private static void assertSkips(
+            Random random, TestKeys keys, Memtable memtable, NavigableMap<BucketKey, Long> newest) {
+        boolean reversed = random.nextBoolean();
+        KeyRange range =
+                new KeyRange(
+                        BUCKET,
+                        random.nextBoolean() ? null : keys.next(random),
+                        random.nextBoolean() ? null : keys.next(random),
+                        reversed);
+        List<BucketKey> expected =
+                (reversed ? newest.descendingMap() : newest)
+                        .keySet().stream().filter(range::contains).toList();
+        SkippingCursor cursor = Objects.requireNonNull(memtable.scan(range, Long.MAX_VALUE));
+        int index = 0;
+        for (int move = 0; move < 20; move++) {
+            BucketKey bound =
+                    random.nextInt(6) > 0
+                            ? new BucketKey(BUCKET, keys.next(random))
+                            : BucketKey.startOf(reversed ? BUCKET : BUCKET + 1);
+            long upTo = memtable.lastSequence() - random.nextInt(1 << random.nextInt(13));
+            boolean skips = move == 0 || bound.isAheadOf(cursor.operation(), reversed);
+            index += skips ? 0 : 1;
+            while (skips
+                    && index < expected.size()
+                    && (bound.compareTo(expected.get(index)) > 0) != reversed
+                    && Objects.requireNonNull(newest.get(expected.get(index))) <= upTo) {
+                index++;
+            }
+            assertThat(skips ? cursor.skip(bound, upTo) : cursor.next())
+                    .isEqualTo(index < expected.size());
+            if (index == expected.size()) {
+                return;
+            }
+            assertThat(BucketKey.of(cursor.operation())).isEqualTo(expected.get(index));
+            assertThat(cursor.sequence()).isEqualTo(newest.get(expected.get(index)));
+        }
+    }
+
+    @Test
+    void scan_oneBucket_leavesTheOthersUnsorted() {
+        try (TestLog log = new TestLog(1 << 20);
+                Memtable memtable = new Memtable(new MemtableMemory(0), log.bytes(), FIRST, 7)) {
+            for (int i = 0; i < 20_000; i++) {
+                put(
+                        log,
+                        memtable,
+                        i == 9_000 ? BUCKET : 1,
+                        ByteBuffer.allocate(4).putInt(i).array());
+            }
+            long unsorted = memtable.memoryBytes();
+
+            assertThat(count(memtable).keys()).isEqualTo(1);
+            assertThat(memtable.memoryBytes() - unsorted).isBetween(1L, 200L);
+
+            memtable.scan(new KeyRange(1, null, null, false), Long.MAX_VALUE);
+            assertThat(memtable.memoryBytes() - unsorted).isBetween(8 * 20_000L, 12 * 20_000L);
+        }
+    }
+
+    private static KeyCount count(Memtable memtable) {
+        return memtable.countKeys(BucketKey.startOf(BUCKET), BucketKey.endOf(BUCKET));
+    }
+
+    private static void put(TestLog log, Memtable memtable, int bucket, byte[] key) {
+        long from = log.end();
+        log.put(bucket, key, new byte[0]);
+        memtable.index(from, log.end());
+    }
+}
