@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Cursor;
 import dev.logkv.Entry;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
@@ -92,18 +93,17 @@ class QueueThreadsTest {
 
     /** Removes the oldest items of a queue. One transaction in four rolls back. */
     private static void consume(LogKV db, SplittableRandom random) {
-        int queue = random.nextInt(QUEUES);
-        int count = random.nextInt(1, 40);
-        if (random.nextInt(4) == 0) {
-            try (Transaction transaction = db.begin()) {
-                remove(transaction, queue, count);
+        try (Transaction transaction = db.begin()) {
+            remove(transaction, random.nextInt(QUEUES), random.nextInt(1, 40));
+            if (random.nextInt(4) > 0) {
+                transaction.commit();
             }
-        } else {
-            db.transact(transaction -> remove(transaction, queue, count));
+        } catch (LogKVException.Conflict e) {
+            // The items stay queued for the next consumer.
         }
     }
 
-    private static int remove(Transaction transaction, int queue, int count) {
+    private static void remove(Transaction transaction, int queue, int count) {
         int head = counter(transaction.get(key(queue, HEAD)));
         int end = head + count;
         for (; head < end; head++) {
@@ -116,7 +116,6 @@ class QueueThreadsTest {
             transaction.delete(key(queue, head % SLOTS));
         }
         transaction.put(key(queue, HEAD), bytes(head));
-        return head;
     }
 
     private void offer(LogKV db, SplittableRandom random) {
