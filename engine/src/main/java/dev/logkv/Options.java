@@ -281,8 +281,8 @@ public record Options(
         }
 
         /**
-         * Sets how much memory the memtables may take, in bytes, not counting the page cache. At
-         * least 1 MiB, default 256 MiB.
+         * Sets how much memory the memtables and the skip hints of scans may take, in bytes, not
+         * counting the page cache. At least 1 MiB, default 256 MiB.
          *
          * <p>A memtable takes 20 to 40 bytes for each operation and is freed after its flush. If
          * flushes cannot keep up, writers wait when this limit is reached. The limit is for this

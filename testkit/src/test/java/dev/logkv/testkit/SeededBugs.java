@@ -482,8 +482,8 @@ final class SeededBugs {
                 SeededBug.of(
                         "ranges that a transaction has deleted show through",
                         "store/OwnWrites.java",
-                        "hide(place, end);",
-                        "hide(place, place.successor());",
+                        "Gap.hidden(place, end)",
+                        "Gap.hidden(place, place.successor())",
                         "transactions"));
     }
 

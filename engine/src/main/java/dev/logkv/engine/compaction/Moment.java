@@ -10,6 +10,7 @@ package dev.logkv.engine.compaction;
  * @param backlog the work that somebody asked for, to be done whatever it costs
  * @param freeBytes how much space is free for tables
  * @param wantedBytes how much more space a refused writer needs, or 0
+ * @param scans about how many scans the store serves between two flushes
  */
 public record Moment(
         long oldestSnapshot,
@@ -17,4 +18,5 @@ public record Moment(
         boolean idle,
         Backlog backlog,
         long freeBytes,
-        long wantedBytes) {}
+        long wantedBytes,
+        long scans) {}

@@ -38,7 +38,25 @@ final class Payoff {
      */
     private static final int VALUES_OF_TABLES = 8;
 
+    /** A scan's seek in one run takes about as long as compacting this many bytes. */
+    private static final long BYTES_PER_SEEK = 512;
+
+    /**
+     * Scans cause a compaction only in a store of up to this many full tables, which bounds the
+     * bytes written per flush.
+     */
+    private static final int SCANNED_TABLES_MAX = 4;
+
     private Payoff() {}
+
+    /** Returns whether a compaction into one run saves scans more time than it takes. */
+    static boolean isEnoughForScans(
+            List<Run> sources, @Nullable Run bottom, long scans, TreeShape shape) {
+        long bytes = bytesOf(sources) + (bottom == null ? 0 : bottom.liveBytes());
+        int savedSeeks = sources.size() - (bottom == null ? 1 : 0);
+        return bytes <= SCANNED_TABLES_MAX * shape.tableBytes()
+                && scans * savedSeeks * BYTES_PER_SEEK > bytes;
+    }
 
     /**
      * Returns whether a merge pays while others write. The larger the part of the bottom that is

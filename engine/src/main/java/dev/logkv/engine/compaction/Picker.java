@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * and shadowed entries take little space. New entries are written only about once for each level on
  * their way down. A merge into the bottom rewrites all of it, however little goes into it. So the
  * upper levels go there only when they hold enough together for that to pay. When nobody writes,
- * the cost disturbs nobody, and much less is enough.
+ * the cost disturbs nobody, and much less is enough. A small store that is scanned much is kept in
+ * one run.
  *
  * <p><b>Rounds.</b> A round is a whole merge, from its first step to its last. The first step marks
  * the sources, and the later steps go on with the same ones. Runs that are added meanwhile lie
@@ -268,6 +269,9 @@ public final class Picker {
         }
         List<Run> all = tree.aboveBottom(0);
         if (moment.backlog().segments().isEmpty() && Payoff.isToldWhatIsDead(all, tree.bottom())) {
+            return new Round(all, tree.bottomTarget());
+        }
+        if (Payoff.isEnoughForScans(all, tree.bottom(), moment.scans(), shape)) {
             return new Round(all, tree.bottomTarget());
         }
         if (moment.wantedBytes() > 0

@@ -9,7 +9,9 @@ import dev.logkv.engine.read.Gap;
 import dev.logkv.engine.read.Gaps;
 import dev.logkv.engine.read.Overlay;
 import dev.logkv.engine.write.WrittenKeys;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,37 +48,44 @@ final class OwnWrites {
      */
     private Gaps hidden = Gaps.NONE;
 
+    // Deletions since the last scan, so that a transaction without scans never orders them.
+    private final List<BucketKey> keysToHide = new ArrayList<>();
+    private final List<Gap> rangesToHide = new ArrayList<>();
+
     /** Adds an operation as the batch has it. The key is retained and must not change. */
     void add(byte kind, int bucket, byte[] key, byte[] value, int valueFrom, long expiryMillis) {
         BucketKey place = new BucketKey(bucket, key);
         if (OperationKind.isPut(kind)) {
             puts = puts.with(place, new Write(true, valueFrom, value.length, expiryMillis));
         } else if (kind == OperationKind.DELETE) {
-            hide(place, place.successor());
+            PersistentMap<Write> left = puts.get(place) == null ? puts : puts.without(place);
             deletedKeys.add(place);
+            keysToHide.add(place);
+            puts = left;
         } else {
             BucketKey end = BucketKey.endOfDeletion(bucket, value.clone());
-            hide(place, end);
+            PersistentMap<Write> left = putsOutside(place, end);
             deletedRanges.add(place, end);
+            rangesToHide.add(Gap.hidden(place, end));
+            puts = left;
         }
     }
 
-    private void hide(BucketKey from, BucketKey to) {
+    private PersistentMap<Write> putsOutside(BucketKey from, BucketKey to) {
         PersistentMap<Write> left = puts;
         PersistentMap.Node<Write> put = left.ceiling(from, true);
         while (put != null && put.key().compareTo(to) < 0) {
             left = left.without(put.key());
             put = left.ceiling(from, true);
         }
-        hidden = hidden.with(Gap.hidden(from, to));
-        puts = left;
+        return left;
     }
 
     /** Returns the newest write on a key, or null if the store decides what it has. */
     @Nullable Write find(int bucket, byte[] key) {
         BucketKey place = new BucketKey(bucket, key);
         Write put = puts.get(place);
-        if (put != null || hidden.isEmpty()) {
+        if (put != null) {
             return put;
         }
         return deletedKeys.contains(place) || deletedRanges.contains(place) ? DELETED : null;
@@ -87,6 +96,10 @@ final class OwnWrites {
     }
 
     Overlay overlay() {
+        keysToHide.forEach(key -> hidden = hidden.with(Gap.hidden(key, key.successor())));
+        keysToHide.clear();
+        rangesToHide.forEach(range -> hidden = hidden.with(range));
+        rangesToHide.clear();
         return new Overlay(hidden, gap -> hidden = hidden.with(gap));
     }
 

@@ -26,12 +26,10 @@ final class BlockCursor {
     private long offsets;
     private int entries;
 
-    /** Forwards: where the next entry begins, and where those to be visited end. */
+    /** Forwards: where the next entry begins. */
     private long next;
 
-    private long end;
-
-    /** Backwards: numbers of the entries to be visited, exclusive above. */
+    /** The numbers of the entries to be visited, exclusive above. */
     private int low;
 
     private int high;
@@ -58,29 +56,40 @@ final class BlockCursor {
         offsets = start + contents.index().entriesEnd(block);
         entries = contents.index().entries(block);
         next = start;
-        end = offsets;
         low = 0;
         high = entries;
     }
 
     /** Skips the entries before a place. */
     void startAt(BucketKey place) {
-        int number = firstAtOrAfter(place);
-        low = Math.max(low, number);
-        next = Math.max(next, entryAt(number));
+        low = firstAtOrAfter(place, low, high);
+        next = entryAt(low);
     }
 
     /** Skips the entries from a place on. */
     void endAt(BucketKey place) {
-        int number = firstAtOrAfter(place);
-        high = Math.min(high, number);
-        end = Math.min(end, entryAt(number));
+        high = firstAtOrAfter(place, low, high);
+    }
+
+    /** Does the same as {@link #startAt} for a place that is often right ahead. */
+    void skipTo(BucketKey place) {
+        if (low < high && isBefore(low, place)) {
+            startAt(place);
+        }
+    }
+
+    /** Does the same as {@link #endAt} for a place that is often right ahead. */
+    void skipBackTo(BucketKey place) {
+        if (low < high && !isBefore(high - 1, place)) {
+            endAt(place);
+        }
     }
 
     /** Moves forwards to the next entry that the reader may see; false if there is none. */
     boolean next(long sequenceMax) {
-        while (next < end) {
+        while (low < high) {
             entry = next;
+            low++;
             operation.at(bytes, EntryLayout.operation(bytes, entry));
             next = operation.end();
             if (isVisible(sequenceMax)) {
@@ -127,8 +136,12 @@ final class BlockCursor {
      * but there are a third as many steps, and the cache misses of one step overlap.
      */
     int firstAtOrAfter(BucketKey place) {
-        int from = 0;
-        int to = entries;
+        return firstAtOrAfter(place, 0, entries);
+    }
+
+    private int firstAtOrAfter(BucketKey place, int first, int end) {
+        int from = first;
+        int to = end;
         while (from < to) {
             int step = (to - from) / SEARCH_PARTS + 1;
             int at = Math.min(from + step - 1, to);

@@ -395,7 +395,14 @@ final class TableContents {
     /** Searches the older versions of a key, from an entry on, in its block and those after it. */
     private long older(int from, long fromEntry, int bucket, byte[] key, long sequenceMax) {
         long entry = fromEntry;
-        for (int block = from; block < index.blocks(); block++) {
+        int first = from;
+        int step = 1;
+        while (step > 0) { // many snapshots keep many versions: gallop over their blocks
+            boolean isTooNew = startsTooNew(first + step, bucket, key, sequenceMax);
+            first += isTooNew ? step : 0;
+            step = isTooNew ? 2 * step : step / 2;
+        }
+        for (int block = first; block < index.blocks(); block++) {
             if (block > from && !index.isSeparator(block, bucket, key)) {
                 return Table.ABSENT; // without touching the block, which may be corrupt
             }
@@ -420,6 +427,18 @@ final class TableContents {
             }
         }
         return Table.ABSENT;
+    }
+
+    /** Returns whether a block starts with a version of a key that is too new for a reader. */
+    private boolean startsTooNew(int block, int bucket, byte[] key, long sequenceMax) {
+        if (block >= index.blocks() || !index.isSeparator(block, bucket, key)) {
+            return false;
+        }
+        if (isMemoryScarce()) {
+            loadBlock(block);
+        }
+        long base = blocks.base(block);
+        return Varlong.read(bytes(block, base), start(base)) > sequenceMax;
     }
 
     /** See {@link Table#read}. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Walks over the operations of a table, without its range deletions. A view that was copied from
  * {@link #operation} stays readable after the cursor has moved on.
  *
- * <p>The index tells which blocks contain the bounds. The search within such a block waits until
- * the cursor gets there, so a scan that stops early never reads the block with its end.
+ * <p>The index is searched only for the bound at which the cursor starts. The other bound is
+ * compared with each block that the cursor reaches, so a short scan does not pay for it.
  */
 public final class TableCursor implements EntryCursor {
 
@@ -55,8 +55,8 @@ public final class TableCursor implements EntryCursor {
         this.cold = cold;
         this.from = from;
         this.to = to;
-        this.firstBlock = from == null ? 0 : Math.max(0, index.blocksBefore(from) - 1);
-        this.lastBlock = (to == null ? index.blocks() : index.blocksBefore(to)) - 1;
+        this.firstBlock = from == null || reversed ? 0 : Math.max(0, index.blocksBefore(from) - 1);
+        this.lastBlock = (to == null || !reversed ? index.blocks() : index.blocksBefore(to)) - 1;
     }
 
     @Override
@@ -68,11 +68,28 @@ public final class TableCursor implements EntryCursor {
                 }
                 leave();
             }
-            if (firstBlock > lastBlock) {
+            if (!hasBlock()) {
                 return false;
             }
             enter();
         }
+    }
+
+    /** Returns whether the next block is in the range, and notes if the range ends in it. */
+    private boolean hasBlock() {
+        if (firstBlock > lastBlock) {
+            return false;
+        }
+        if (reversed && from != null && index.isBefore(lastBlock, from)) {
+            boolean isPassed =
+                    lastBlock + 1 < index.blocks() && index.isBefore(lastBlock + 1, from);
+            firstBlock = isPassed ? lastBlock + 1 : lastBlock;
+        } else if (!reversed
+                && to != null
+                && (firstBlock == lastBlock || !index.isBefore(firstBlock + 1, to))) {
+            lastBlock = index.isBefore(firstBlock, to) ? firstBlock : firstBlock - 1;
+        }
+        return firstBlock <= lastBlock;
     }
 
     /** Skips the rest of the current block, or the block that could not be entered. */
@@ -108,10 +125,13 @@ public final class TableCursor implements EntryCursor {
             contents.loadForMerge(block, cold);
         }
         entries.enter(block);
+        if (reversed && to != null) {
+            entries.endAt(to);
+        }
         if (from != null && block == firstBlock) {
             entries.startAt(from);
         }
-        if (to != null && block == lastBlock) {
+        if (!reversed && to != null && block == lastBlock) {
             entries.endAt(to);
         }
         entered = true;
@@ -138,7 +158,7 @@ public final class TableCursor implements EntryCursor {
             from = place;
             entered = false;
         } else if (entered) {
-            entries.startAt(place);
+            entries.skipTo(place);
         } else if (from == null || from.compareTo(place) < 0) {
             from = place;
         }
@@ -150,7 +170,7 @@ public final class TableCursor implements EntryCursor {
             to = place;
             entered = false;
         } else if (entered) {
-            entries.endAt(place);
+            entries.skipBackTo(place);
         } else if (to == null || to.compareTo(place) > 0) {
             to = place;
         }

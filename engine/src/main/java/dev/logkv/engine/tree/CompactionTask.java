@@ -50,6 +50,7 @@ public final class CompactionTask implements Task {
     private final LongUnaryOperator atRest;
     private final BooleanSupplier flushForSpace;
     private final UnflushedDeletions deletions = new UnflushedDeletions();
+    private final RecentScans recentScans = new RecentScans();
     private final Containment containment;
     private final Scrub scrub;
 
@@ -189,7 +190,10 @@ public final class CompactionTask implements Task {
                         tidy || wanted > 0 || isShort,
                         backlog == null ? Backlog.NONE : backlog,
                         free,
-                        wanted);
+                        wanted,
+                        recentScans.count(
+                                version.log().number(),
+                                upkeep.measures().scans().latency().count()));
         TreeTools tools = upkeep.room().tools();
         CorruptFiles.Known corrupt = containment.update(version);
         if (containment.announce()) {

@@ -136,7 +136,8 @@ final class CompactionModelTest {
                             random.nextInt(4) == 0,
                             everything ? Backlog.of(tree.version) : Backlog.NONE,
                             Long.MAX_VALUE,
-                            0);
+                            0,
+                            nowMillis % 3 * 1_000);
             if (random.nextInt(5) == 0) {
                 cancel(moment);
             }

@@ -53,6 +53,22 @@ final class FullnessTest {
     }
 
     @Test
+    void pick_manyScansOfASmallStore_compactIntoOneRun() throws IOException {
+        bottomOf(20);
+        assertThat(pickAfter(1_000_000)).isEqualTo(new Plan.Nothing());
+        flush(0, 2);
+        assertThat(pickAfter(2)).isEqualTo(new Plan.Nothing());
+        assertThat(levelOf(pickAfter(100))).isEqualTo(Version.BOTTOM);
+    }
+
+    @Test
+    void pick_manyScansOfALargeStore_causeNoCompaction() throws IOException {
+        bottomOf(1_000);
+        flush(0, 2);
+        assertThat(pickAfter(1_000_000_000)).isEqualTo(new Plan.Nothing());
+    }
+
+    @Test
     void pick_fullLevelIsAsLargeAsTheBottom_goesThereAtOnce() throws IOException {
         bottomOf(200);
         flush(0, 100);
@@ -214,6 +230,12 @@ final class FullnessTest {
     }
 
     private Moment moment(Backlog backlog, boolean idle) {
-        return new Moment(sequence, 0, idle, backlog, Long.MAX_VALUE, 0);
+        return new Moment(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0);
+    }
+
+    private Plan pickAfter(long scans) {
+        return tree.picker.pick(
+                tree.version,
+                new Moment(sequence, 0, false, Backlog.NONE, Long.MAX_VALUE, 0, scans));
     }
 }

@@ -245,11 +245,11 @@ final class StepTest {
     }
 
     private Moment moment(Backlog backlog, long freeBytes) {
-        return new Moment(sequence, 0, false, backlog, freeBytes, 0);
+        return new Moment(sequence, 0, false, backlog, freeBytes, 0, 0);
     }
 
     private static Moment moment(Backlog backlog, long[] snapshots) {
-        return new Moment(snapshots[0], 0, false, backlog, Long.MAX_VALUE, 0);
+        return new Moment(snapshots[0], 0, false, backlog, Long.MAX_VALUE, 0, 0);
     }
 
     private long entries() {
