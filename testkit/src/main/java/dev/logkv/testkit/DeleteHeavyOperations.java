@@ -3,13 +3,11 @@ package dev.logkv.testkit;
 import dev.logkv.testkit.RangeShape.Form;
 import dev.logkv.testkit.StoreOperation.Change;
 import dev.logkv.testkit.StoreOperation.Reading;
-import dev.logkv.testkit.StoreOperation.Safety;
 import dev.logkv.testkit.StoreOperation.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /**
  * Random operations that leave long runs of dead keys, scan across them repeatedly and insert into
@@ -21,11 +19,11 @@ import java.util.stream.IntStream;
  */
 final class DeleteHeavyOperations implements OperationStream {
 
-    private static final int KEYS = 600;
-    private static final int WINDOW_KEYS = 150;
+    /** The operations to run on one store; each makes dozens of calls. */
+    static final int STREAM = 600;
+
     private static final int EPISODE_OPERATIONS = 60;
     private static final int BUCKETS = 3;
-    private static final int TTL_MILLIS_MAX = 4_000;
     private static final List<Work> WORKS = List.of(Work.values());
 
     private final long seed;
@@ -39,7 +37,7 @@ final class DeleteHeavyOperations implements OperationStream {
      */
     DeleteHeavyOperations(long seed, boolean powerLosses) {
         this.seed = seed;
-        this.keys = RandomKeys.sorted(seed, KEYS);
+        this.keys = RandomKeys.sorted(seed, KeyWindow.KEYS);
         this.general = new RandomOperations(seed, powerLosses);
     }
 
@@ -61,23 +59,15 @@ final class DeleteHeavyOperations implements OperationStream {
                 random.nextInt(8) == 0
                         ? random
                         : new SplittableRandom(Page.mix(mixed, ~(index / EPISODE_OPERATIONS)));
-        Draw draw = new Draw(random, place.nextInt(BUCKETS), place.nextInt(KEYS));
+        Draw draw = new Draw(random, place.nextInt(BUCKETS), place.nextInt(KeyWindow.KEYS));
         return index % EPISODE_OPERATIONS == 0 ? draw.startEpisode() : draw.any();
     }
 
     /** Draws one operation on the keys around a center. */
-    private final class Draw {
-
-        private final SplittableRandom random;
-        private final int bucket;
-        private final int low;
-        private final int high;
+    private final class Draw extends KeyWindow {
 
         Draw(SplittableRandom random, int bucket, int center) {
-            this.random = random;
-            this.bucket = bucket;
-            this.low = Math.max(0, center - WINDOW_KEYS / 2);
-            this.high = Math.min(KEYS - 1, center + WINDOW_KEYS / 2);
+            super(random, bucket, center);
         }
 
         StoreOperation startEpisode() {
@@ -86,7 +76,7 @@ final class DeleteHeavyOperations implements OperationStream {
         }
 
         StoreOperation any() {
-            int dice = random.nextInt(100);
+            int dice = random.nextInt(103);
             if (dice < 36) {
                 return change();
             } else if (dice < 66) {
@@ -101,6 +91,8 @@ final class DeleteHeavyOperations implements OperationStream {
                 return follow();
             } else if (dice < 89) {
                 return reinsert();
+            } else if (dice < 92) {
+                return new SkipScenarios(this).any();
             }
             return upkeep();
         }
@@ -129,13 +121,6 @@ final class DeleteHeavyOperations implements OperationStream {
             return random.nextInt(4) == 0 ? timer(key()) : put(key());
         }
 
-        /** One batch, or a write for each change. */
-        private StoreOperation write(List<Change> changes) {
-            return random.nextInt(3) == 0
-                    ? new StoreOperation.Steps(changes)
-                    : new StoreOperation.Write(changes, Safety.DEFAULT);
-        }
-
         /** Changes of adjacent keys, in either order. */
         private List<Change> run(IntFunction<Change> change) {
             int from = key();
@@ -145,7 +130,7 @@ final class DeleteHeavyOperations implements OperationStream {
 
         /** Puts keys in ascending order and takes them from the front or, as a stack, the back. */
         private StoreOperation queue() {
-            RangeShape window = between(low, high, random.nextBoolean(), Long.MAX_VALUE);
+            RangeShape window = window();
             int from = key();
             return new StoreOperation.Steps(
                     each(
@@ -206,35 +191,13 @@ final class DeleteHeavyOperations implements OperationStream {
 
         /** Scans dead keys, revives one, perhaps moves it to a table, and scans again. */
         private StoreOperation reinsert() {
-            RangeShape window = between(low, high, random.nextBoolean(), Long.MAX_VALUE);
             return steps(
                     write(run(random.nextInt(3) == 0 ? this::timer : this::delete)),
-                    new StoreOperation.Scan(bucket, window),
+                    scanWindow(),
                     random.nextInt(4) == 0 ? load() : put(key()),
                     random.nextBoolean() ? reading() : closeSnapshots(),
                     new StoreOperation.Run(WORKS.get(random.nextInt(WORKS.size()))),
                     new StoreOperation.Scan(bucket, range()));
-        }
-
-        private Change put(int key) {
-            int valueBytes = random.nextInt(200) == 0 ? 700 : random.nextInt(1, 12);
-            return new StoreOperation.Put(
-                    bucket, key, valueBytes, random.nextLong(), Safety.DEFAULT);
-        }
-
-        private Change timer(int key) {
-            long ttlMillis = random.nextInt(1, TTL_MILLIS_MAX);
-            return new StoreOperation.PutExpiring(
-                    bucket, key, 4, random.nextLong(), ttlMillis, Safety.DEFAULT);
-        }
-
-        private Change delete(int key) {
-            return new StoreOperation.Delete(bucket, key, Safety.DEFAULT);
-        }
-
-        private Change deleteRange(int one, int other) {
-            return new StoreOperation.DeleteRange(
-                    bucket, between(one, other, false, Long.MAX_VALUE), Safety.DEFAULT);
         }
 
         // Reads.
@@ -323,34 +286,9 @@ final class DeleteHeavyOperations implements OperationStream {
             return general.restart(random, random.nextInt(RandomOperations.RESTARTS));
         }
 
-        private int key() {
-            return random.nextInt(low, high + 1);
-        }
-
         /** The low slots are replaced often; the high ones grow old. */
         private int snapshot() {
             return random.nextInt(random.nextBoolean() ? 3 : ModelViews.SNAPSHOTS);
         }
-    }
-
-    private static int clamp(int key) {
-        return Math.clamp(key, 0, KEYS - 1);
-    }
-
-    private static RangeShape between(int one, int other, boolean reversed, long limit) {
-        return new RangeShape(
-                Form.BETWEEN, Math.min(one, other), Math.max(one, other), 0, reversed, limit);
-    }
-
-    private static StoreOperation steps(StoreOperation... steps) {
-        return new StoreOperation.Steps(List.of(steps));
-    }
-
-    private static <T> List<T> times(int count, IntFunction<T> draw) {
-        return each(0, count, draw);
-    }
-
-    private static <T> List<T> each(int from, int to, IntFunction<T> draw) {
-        return IntStream.range(from, to).mapToObj(draw).toList();
     }
 }

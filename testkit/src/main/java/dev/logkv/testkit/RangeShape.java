@@ -12,8 +12,20 @@ import java.util.SplittableRandom;
  * @param high index of the key that is the upper bound
  * @param prefixBytes length of the prefix, at most
  * @param limit entries at most, or {@link Long#MAX_VALUE}
+ * @param paddingBytes zeros appended to the lower and upper bound
  */
-record RangeShape(Form form, int low, int high, int prefixBytes, boolean reversed, long limit) {
+record RangeShape(
+        Form form,
+        int low,
+        int high,
+        int prefixBytes,
+        boolean reversed,
+        long limit,
+        int paddingBytes) {
+
+    RangeShape(Form form, int low, int high, int prefixBytes, boolean reversed, long limit) {
+        this(form, low, high, prefixBytes, reversed, limit, 0);
+    }
 
     enum Form {
         ALL,
@@ -47,15 +59,19 @@ record RangeShape(Form form, int low, int high, int prefixBytes, boolean reverse
     }
 
     RangeShape limitedTo(long entries) {
-        return new RangeShape(form, low, high, prefixBytes, reversed, entries);
+        return new RangeShape(form, low, high, prefixBytes, reversed, entries, paddingBytes);
+    }
+
+    RangeShape paddedBy(int bytes) {
+        return new RangeShape(form, low, high, prefixBytes, reversed, limit, bytes);
     }
 
     /** Whether no key can be in the range, found out without asking {@link Range}. */
     boolean isEmpty(RandomKeys keys) {
         return switch (form) {
             case ALL, PREFIX, FROM -> false;
-            case BETWEEN -> Arrays.compareUnsigned(keys.at(low), keys.at(high)) >= 0;
-            case TO -> keys.at(high).length == 0;
+            case BETWEEN -> Arrays.compareUnsigned(bound(low, keys), bound(high, keys)) >= 0;
+            case TO -> bound(high, keys).length == 0;
         };
     }
 
@@ -64,9 +80,9 @@ record RangeShape(Form form, int low, int high, int prefixBytes, boolean reverse
                 switch (form) {
                     case ALL -> Range.all();
                     case PREFIX -> Range.prefix(prefix(keys));
-                    case BETWEEN -> Range.of(keys.at(low), keys.at(high));
-                    case FROM -> Range.from(keys.at(low));
-                    case TO -> Range.to(keys.at(high));
+                    case BETWEEN -> Range.of(bound(low, keys), bound(high, keys));
+                    case FROM -> Range.from(bound(low, keys));
+                    case TO -> Range.to(bound(high, keys));
                 };
         Range directed = reversed ? range.reversed() : range;
         return limit == Long.MAX_VALUE ? directed : directed.limit(limit);
@@ -82,11 +98,16 @@ record RangeShape(Form form, int low, int high, int prefixBytes, boolean reverse
                         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
             }
             case BETWEEN ->
-                    Arrays.compareUnsigned(key, keys.at(low)) >= 0
-                            && Arrays.compareUnsigned(key, keys.at(high)) < 0;
-            case FROM -> Arrays.compareUnsigned(key, keys.at(low)) >= 0;
-            case TO -> Arrays.compareUnsigned(key, keys.at(high)) < 0;
+                    Arrays.compareUnsigned(key, bound(low, keys)) >= 0
+                            && Arrays.compareUnsigned(key, bound(high, keys)) < 0;
+            case FROM -> Arrays.compareUnsigned(key, bound(low, keys)) >= 0;
+            case TO -> Arrays.compareUnsigned(key, bound(high, keys)) < 0;
         };
+    }
+
+    private byte[] bound(int index, RandomKeys keys) {
+        byte[] key = keys.at(index);
+        return paddingBytes == 0 ? key : Arrays.copyOf(key, key.length + paddingBytes);
     }
 
     private byte[] prefix(RandomKeys keys) {

@@ -22,6 +22,7 @@ final class SeededBugs {
         all.addAll(ofBackups());
         all.addAll(ofLoads());
         all.addAll(YearBugs.all());
+        all.addAll(SkipBugs.all());
         return all;
     }
 

@@ -14,10 +14,10 @@ import java.util.stream.IntStream;
  * The suites in small, by their names: {@code crash} or {@code faults} with the name of a workload,
  * {@code elsewhere} for crashes of a system whose forces leave mappings alone, {@code damage of the
  * log}, {@code of tables}, {@code of values} or {@code of the manifest}, {@code model}, {@code
- * transactions}, {@code holds}, {@code readers} of the log, {@code backups made}, {@code deleted}
- * or {@code restored}, {@code year} with a seed, and {@code heap} where the engine has {@link
- * HeapFaults}. What a suite finds it throws. Made by name, in a class loader of its own: see {@link
- * PatchedEngine}.
+ * transactions}, either of these two after {@code delete-heavy}, {@code holds}, {@code readers} of
+ * the log, {@code backups made}, {@code deleted} or {@code restored}, {@code year} with a seed, and
+ * {@code heap} where the engine has {@link HeapFaults}. What a suite finds it throws. Made by name,
+ * in a class loader of its own: see {@link PatchedEngine}.
  */
 final class SmallSuite implements Consumer<String> {
 
@@ -28,6 +28,7 @@ final class SmallSuite implements Consumer<String> {
 
     private static final int MODEL_OPERATIONS = 2_000;
     private static final int TRANSACTIONS = 1_000;
+    private static final int DELETE_HEAVY_SEEDS = 9;
     private static final int HEAP_STRIDE = Integer.getInteger("logkv.heap.stride", 29);
 
     @Override
@@ -43,6 +44,7 @@ final class SmallSuite implements Consumer<String> {
                 case "damage" -> damage(rest);
                 case "model" -> model();
                 case "transactions" -> new TransactionHistory(SEED).run(TRANSACTIONS);
+                case "delete-heavy" -> deleteHeavy(rest);
                 case "holds" ->
                         new HoldCrashTest().crash_anywhere_keepsTheHoldAndItsLog(ForceReach.STORED);
                 case "readers" ->
@@ -99,6 +101,22 @@ final class SmallSuite implements Consumer<String> {
                     new SimulatedHome(MODEL_SEED, options.options(), options.shape()),
                     operations,
                     IntStream.range(0, MODEL_OPERATIONS).boxed().toList());
+        }
+    }
+
+    private static void deleteHeavy(String suite) {
+        List<ModelOptions> sets = ModelOptions.sets(false);
+        for (int seed = 0; seed < DELETE_HEAVY_SEEDS; seed++) {
+            ModelOptions options = sets.get(seed % sets.size());
+            switch (suite) {
+                case "model" ->
+                        ModelRun.of(
+                                new SimulatedHome(seed, options.options(), options.shape()),
+                                new DeleteHeavyOperations(seed, true),
+                                IntStream.range(0, DeleteHeavyOperations.STREAM).boxed().toList());
+                case "transactions" -> DeleteHeavyTransactions.history(seed).run(TRANSACTIONS / 5);
+                default -> throw new IllegalArgumentException("no delete-heavy suite " + suite);
+            }
         }
     }
 

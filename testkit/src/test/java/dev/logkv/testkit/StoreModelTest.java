@@ -39,9 +39,6 @@ class StoreModelTest {
     private static final int DELETE_HEAVY_STREAMS =
             Integer.getInteger("logkv.model.deleteHeavy", 4);
 
-    /** Fewer than in other streams, because each operation makes dozens of calls. */
-    private static final int DELETE_HEAVY_STREAM = 600;
-
     private static final int DISK_OPERATIONS = 4_000;
 
     /** Runs while a failure is shrunk. */
@@ -61,7 +58,7 @@ class StoreModelTest {
     void deleteHeavyOperations_equalTheModel() throws Exception {
         runStreams(
                 DELETE_HEAVY_STREAMS,
-                DELETE_HEAVY_STREAM,
+                DeleteHeavyOperations.STREAM,
                 (seed, numbers) ->
                         run(
                                 new DeleteHeavyOperations(seed, true),
