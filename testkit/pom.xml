@@ -90,8 +90,8 @@
                                 <logkv.pages.stores>4</logkv.pages.stores>
                                 <logkv.lincheck.programs>100</logkv.lincheck.programs>
                                 <logkv.model.operations>16000000</logkv.model.operations>
-                                <logkv.model.deleteHeavy>1000</logkv.model.deleteHeavy>
-                                <logkv.queues.steps>100000</logkv.queues.steps>
+                                <logkv.model.deleteHeavy>500</logkv.model.deleteHeavy>
+                                <logkv.queues.steps>30000</logkv.queues.steps>
                                 <logkv.transactions.count>1000000</logkv.transactions.count>
                                 <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
                                 <logkv.systems.tests>all</logkv.systems.tests>

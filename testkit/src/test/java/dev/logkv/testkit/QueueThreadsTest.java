@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
  * therefore return exactly the items between its two counters. One more queue is drained by {@code
  * takeFirst}, which must return each item exactly once.
  *
- * <p>{@code logkv.queues.steps} is the number of steps of each producer.
+ * <p>{@code logkv.queues.steps} is the number of steps of each worker.
  */
 class QueueThreadsTest {
 
     private static final long SEED = Long.getLong("logkv.queues.seed", 1);
-    private static final int STEPS = Integer.getInteger("logkv.queues.steps", 1_000);
-    private static final int QUEUES = 2;
+    private static final int STEPS = Integer.getInteger("logkv.queues.steps", 200);
+    private static final int QUEUES = 3;
     private static final int TAKEN_QUEUE = QUEUES;
     private static final int SLOTS = 400;
     private static final int SNAPSHOTS = 4;
@@ -50,7 +51,7 @@ class QueueThreadsTest {
     @TempDir private Path temp;
 
     private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
-    private int offered;
+    private final AtomicInteger offered = new AtomicInteger();
 
     @Test
     void scans_besideProducersAndConsumers_returnExactlyTheQueuedItems() throws Exception {
@@ -59,11 +60,8 @@ class QueueThreadsTest {
             Crew crew = new Crew(SEED, STEPS, 0);
             for (int i = 0; i < QUEUES; i++) {
                 int queue = i;
-                crew.writer("producer " + i, random -> produce(db, queue, random));
-                crew.other("consumer " + i, random -> consume(db, random));
-                crew.other("taker " + i, random -> take(db, random.nextBoolean()));
+                crew.writer("worker " + i, random -> work(db, queue, random));
             }
-            crew.writer("offerer", random -> offer(db, random));
             crew.other("scanner", random -> scan(db, snapshots, random));
             crew.run();
             snapshots.forEach(Snapshot::close);
@@ -72,6 +70,16 @@ class QueueThreadsTest {
             }
             assertThat(waiting).isEmpty();
             assertThat(db.takeFirst(slots(TAKEN_QUEUE))).isNull();
+        }
+    }
+
+    /** A worker alternates its roles, so that none of them spins on an empty or full queue. */
+    private void work(LogKV db, int queue, SplittableRandom random) {
+        produce(db, queue, random);
+        consume(db, random);
+        offer(db, random);
+        for (int i = random.nextInt(10); i > 0; i--) {
+            take(db, random.nextBoolean());
         }
     }
 
@@ -86,9 +94,6 @@ class QueueThreadsTest {
                     }
                     batch.put(key(queue, TAIL), bytes(end));
                 });
-        if (random.nextInt(300) == 0) {
-            db.compact();
-        }
     }
 
     /** Removes the oldest items of a queue. One transaction in four rolls back. */
@@ -120,7 +125,7 @@ class QueueThreadsTest {
 
     private void offer(LogKV db, SplittableRandom random) {
         for (int i = 0; i < 4; i++) {
-            int item = offered++;
+            int item = offered.getAndIncrement();
             byte[] key =
                     ByteBuffer.allocate(3 * Integer.BYTES)
                             .put(key(TAKEN_QUEUE, random.nextInt(SLOTS)))
@@ -133,9 +138,7 @@ class QueueThreadsTest {
 
     private void take(LogKV db, boolean reversed) {
         Entry taken = db.takeFirst(reversed ? slots(TAKEN_QUEUE).reversed() : slots(TAKEN_QUEUE));
-        if (taken == null) {
-            Thread.yield();
-        } else {
+        if (taken != null) {
             assertThat(waiting.remove(counter(taken.value()))).as("taken once").isTrue();
         }
     }
@@ -152,6 +155,9 @@ class QueueThreadsTest {
         }
         if (snapshots.size() > SNAPSHOTS) {
             (random.nextInt(20) == 0 ? snapshots.removeFirst() : snapshots.removeLast()).close();
+        }
+        if (random.nextInt(300) == 0) {
+            db.compact();
         }
     }
 

@@ -277,6 +277,7 @@ final class TransactionHistory {
 
     private void commit(Pair pair) {
         open.remove(pair);
+        long startMillis = clock.millis();
         boolean done;
         try {
             pair.real().commit(random.nextBoolean() ? Durability.SYNC : Durability.BUFFERED);
@@ -284,12 +285,13 @@ final class TransactionHistory {
         } catch (LogKVException.Conflict e) {
             done = false;
         }
-        check(pair, done);
+        check(pair, done, startMillis);
     }
 
-    private void check(Pair pair, boolean done) {
+    /** Virtual time passes while a commit waits, and a value that was read may expire meanwhile. */
+    private void check(Pair pair, boolean done, long startMillis) {
         Outcome expected = pair.model().outcome(clock.millis());
-        if (expected != Outcome.EITHER) {
+        if (expected != Outcome.EITHER && expected == pair.model().outcome(startMillis)) {
             assertThat(done ? Outcome.COMMITS : Outcome.CONFLICTS).isEqualTo(expected);
         }
         pair.model().end(done);
@@ -302,6 +304,7 @@ final class TransactionHistory {
         List<Pair> writing = new ArrayList<>(open);
         writing.removeIf(pair -> pair.real().count() == 0);
         open.removeAll(writing);
+        long startMillis = clock.millis();
         List<QueuedWrite> queued = new ArrayList<>();
         for (Pair pair : writing) {
             queued.add(StoreAccess.submit(db, pair.real()));
@@ -314,7 +317,7 @@ final class TransactionHistory {
         for (int i = 0; i < writing.size(); i++) {
             CompletableFuture<?> answer = queued.get(i).acknowledged();
             store.scheduler().await(answer, Long.MAX_VALUE);
-            check(writing.get(i), !answer.isCompletedExceptionally());
+            check(writing.get(i), !answer.isCompletedExceptionally(), startMillis);
             writing.get(i).real().close();
         }
     }
