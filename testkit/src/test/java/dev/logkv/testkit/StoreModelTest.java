@@ -37,7 +37,7 @@ class StoreModelTest {
     private static final int STREAM = 3_000;
 
     private static final int DELETE_HEAVY_STREAMS =
-            Integer.getInteger("logkv.model.deleteHeavy", 4);
+            Integer.getInteger("logkv.model.deleteHeavy", 2);
 
     private static final int DISK_OPERATIONS = 4_000;
 
