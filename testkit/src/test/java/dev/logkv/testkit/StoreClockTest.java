@@ -2,6 +2,8 @@ package dev.logkv.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import java.time.Duration;
@@ -46,6 +48,26 @@ class StoreClockTest {
                     return 0;
                 });
         assertThat(store.get(KEY)).isEqualTo(OLD);
+    }
+
+    /** The second scan skips all expired entries at once, and then records a gap among them. */
+    @Test
+    void scan_clockSetBackAfterSkippingPastALiveKey_findsTheUnexpiredEntries() {
+        for (int i = 0; i < 100; i++) {
+            store.put(new byte[] {(byte) i}, OLD, HOUR);
+        }
+        store.flush();
+        clock.advance(DAY_MILLIS);
+        assertThat(store.first()).isNull();
+        store.put(new byte[] {10}, NEW);
+        for (int i = 20; i < 60; i += 2) {
+            store.delete(new byte[] {(byte) i});
+        }
+        assertThat(store.asMap(KeyCodec.ofBytes(), Codec.ofBytes())).hasSize(1);
+
+        clock.set(VirtualClock.START_MILLIS);
+
+        assertThat(store.asMap(KeyCodec.ofBytes(), Codec.ofBytes())).hasSize(80);
     }
 
     /** Until it was merged away nothing but its time says that it is not there. */

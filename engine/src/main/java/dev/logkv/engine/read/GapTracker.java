@@ -28,6 +28,12 @@ final class GapTracker {
 
     private boolean hasLookedAhead;
 
+    /**
+     * The latest expiry that the scan has relied on. It is not reset for each gap, because a skip
+     * also passes expired entries beyond the next live key.
+     */
+    private long expiryMillis = Long.MIN_VALUE;
+
     // The gap that the scan is in.
     private boolean isOpen;
 
@@ -37,7 +43,6 @@ final class GapTracker {
     private final Operation firstKey = new Operation();
     private long waste;
     private long skippedEntries;
-    private long expiryMillis;
     private @Nullable Gap firstSkipped;
     private @Nullable Gap lastSkipped;
 
@@ -139,7 +144,6 @@ final class GapTracker {
         start = bound;
         waste = 0;
         skippedEntries = 0;
-        expiryMillis = Long.MIN_VALUE;
         firstSkipped = null;
         lastSkipped = null;
     }
