@@ -1,5 +1,6 @@
 package dev.logkv.testkit;
 
+import dev.logkv.testkit.StoreOperation.Reading;
 import dev.logkv.testkit.StoreOperation.Work;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +15,11 @@ final class SkipScenarios extends KeyWindow {
     }
 
     StoreOperation any() {
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
             case 0 -> widenOverTimers();
             case 1 -> scanDuringCompaction();
             case 2 -> deleteRangesBetweenScans();
+            case 3 -> writeAmongSkippedTimers();
             default -> evictHints();
         };
     }
@@ -32,6 +34,24 @@ final class SkipScenarios extends KeyWindow {
                 new StoreOperation.ReadLater(
                         TTL_MILLIS_MAX,
                         List.of(new StoreOperation.Scan(bucket, timers), scanWindow())),
+                scanWindow());
+    }
+
+    /**
+     * A scan skips a table's expired entries at once, returns a newer key among them, and then
+     * steps over newer tombstones. What it learns there also depends on the time.
+     */
+    private StoreOperation writeAmongSkippedTimers() {
+        Reading scan = scanWindow();
+        Reading scanLater = new StoreOperation.ReadLater(TTL_MILLIS_MAX, List.of(scan));
+        int middle = (low + high) / 2;
+        return steps(
+                write(each(low, high, this::timer)),
+                new StoreOperation.Run(Work.FLUSH),
+                scanLater,
+                write(each(low / 2 + 1, high / 2, half -> delete(2 * half))),
+                put(middle),
+                scanLater,
                 scanWindow());
     }
 

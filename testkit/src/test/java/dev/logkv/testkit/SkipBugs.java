@@ -102,6 +102,12 @@ final class SkipBugs {
                         "entry/RangeDeletionLog.java",
                         "members.addAll(older.sorted().all());",
                         "",
+                        MODEL),
+                SeededBug.of(
+                        "a hint inside a skipped one forgets that one's expiry time",
+                        "read/GapTracker.java",
+                        "skippedEntries = 0;",
+                        "skippedEntries = 0; expiryMillis = Long.MIN_VALUE;",
                         MODEL));
     }
 }
