@@ -19,6 +19,9 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- ShapeGrowthTest counts allocated bytes, which must not depend on the JIT compiler.
+             Its full run keeps two million steps in one transaction. -->
+        <test.jvm.args>-XX:-DoEscapeAnalysis -Xmx3g</test.jvm.args>
     </properties>
 
     <dependencies>
