@@ -355,9 +355,9 @@ public interface Bucket {
     }
 
     /**
-     * Returns about how many entries a range has, without reading them. Small numbers are exact.
-     * Keys that were overwritten or deleted lately may still count, some of them several times,
-     * until the store has merged them.
+     * Returns about how many entries a range has, without reading more than a few thousand keys.
+     * Numbers up to 4,000 are exact. Above that, keys that were overwritten or deleted lately may
+     * still count, some of them several times, until the store has merged them.
      */
     default long estimateCount(Range range) {
         throw new UnsupportedOperationException("estimateCount");

@@ -284,7 +284,7 @@ public record Options(
          * Sets how much memory the memtables and the skip hints of scans may take, in bytes, not
          * counting the page cache. At least 1 MiB, default 256 MiB.
          *
-         * <p>A memtable takes 20 to 40 bytes for each operation and is freed after its flush. If
+         * <p>A memtable takes 20 to 50 bytes for each operation and is freed after its flush. If
          * flushes cannot keep up, writers wait when this limit is reached. The limit is for this
          * store alone; {@link Resources#own} sets one for several stores together. A higher limit
          * lets a longer burst of writes run at full speed. A much lower one makes all writes

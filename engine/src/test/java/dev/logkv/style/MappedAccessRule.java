@@ -31,8 +31,7 @@ final class MappedAccessRule {
                     "TableTail.java", Map.of("fill", "buffer of the output"),
                     "ValueSegmentWriter.java", Map.of("fill", "buffer of the output"),
                     "SegmentHeader.java", Map.of("fill", "guarded by the JVM as a copy is"),
-                    "SegmentImage.java", Map.of("fill", "guarded by the JVM as a copy is"),
-                    "RunIndex.java", Map.of("fill", "a method of its own"));
+                    "SegmentImage.java", Map.of("fill", "guarded by the JVM as a copy is"));
 
     private MappedAccessRule() {}
 

@@ -54,7 +54,7 @@ class Lz4TableTest {
         Table table = Table.open(directory, 1, STORE_ID, arena, null);
         table.verify();
         Operation view = new Operation();
-        TableCursor cursor = table.cursor(null, null, false, Long.MAX_VALUE);
+        TableCursor cursor = table.cursor(null, null, false);
         for (int i = 0; i < TRADES; i++) {
             byte[] key = key(i);
             long place = table.find(KeyHash.of(SEED, 1, key), 1, key, Long.MAX_VALUE);
@@ -76,7 +76,7 @@ class Lz4TableTest {
             file.write(1_000, MemorySegment.ofArray(new byte[] {1, 2, 3}));
         }
         Table table = Table.open(directory, 1, STORE_ID, arena, null);
-        assertThatThrownBy(() -> table.cursor(null, null, false, Long.MAX_VALUE).next())
+        assertThatThrownBy(() -> table.cursor(null, null, false).next())
                 .isInstanceOf(LogKVException.Corruption.class)
                 .hasMessageContaining("000000000001.table is damaged at offset 64");
     }

@@ -13,6 +13,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.Transaction;
 import dev.logkv.engine.compaction.TreeShape;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -103,6 +104,25 @@ class LocalCorruptionTest {
             assertThatThrownBy(cursor::next).isInstanceOf(LogKVException.Corruption.class);
             assertThatThrownBy(cursor::next).isInstanceOf(LogKVException.Corruption.class);
         }
+    }
+
+    @Test
+    void scan_afterARolledBackTransactionDeletedTheCorruptBlock_stillFails() throws IOException {
+        corruptTableOverAllKeys();
+        db().compact();
+        Range lost = store.lostRanges().getFirst().range();
+        for (int i = 0; i < KEYS; i++) {
+            if (!lost.contains(key(i))) {
+                db().delete(key(i));
+            }
+        }
+
+        try (Transaction rolledBack = db().begin();
+                Cursor cursor = rolledBack.deleteRange(lost).scan(Range.all())) {
+            assertThat(cursor.next()).isFalse();
+        }
+
+        assertThatThrownBy(() -> count(Range.all())).isInstanceOf(LogKVException.Corruption.class);
     }
 
     @Test

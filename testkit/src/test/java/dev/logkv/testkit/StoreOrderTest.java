@@ -247,6 +247,17 @@ class StoreOrderTest {
     }
 
     @Test
+    void estimateCount_shortQueueAmongManyDeletions_isExact() {
+        for (int i = 0; i < 6_000; i++) {
+            db.put(key(i), key(i));
+            if (i >= 100) {
+                db.deleteRange(Range.to(key(i - 99)));
+            }
+        }
+        assertThat(db.estimateCount(Range.all())).isEqualTo(100);
+    }
+
+    @Test
     void estimateCount_fewAreExact_manyAreClose() {
         assertThat(db.estimateCount(Range.all())).isZero();
         int count = 40_000;

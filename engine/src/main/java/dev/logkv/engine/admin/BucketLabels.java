@@ -38,8 +38,7 @@ final class BucketLabels {
         }
         try {
             TableCursor cursor =
-                    table.cursor(
-                            null, BucketKey.endOf(CatalogLayout.CATALOG_ID), false, Long.MAX_VALUE);
+                    table.cursor(null, BucketKey.endOf(CatalogLayout.CATALOG_ID), false);
             while (cursor.next()) {
                 add(cursor.operation(), cursor.sequence());
             }

@@ -129,9 +129,7 @@ final class RunOrder {
                     return false;
                 }
                 TableMeta meta = metas.get(index);
-                cursor =
-                        tables.apply(meta.number())
-                                .cursor(meta.cutFrom(), null, false, Long.MAX_VALUE);
+                cursor = tables.apply(meta.number()).cursor(meta.cutFrom(), null, false);
             }
             return true;
         }

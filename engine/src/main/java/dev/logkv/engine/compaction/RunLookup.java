@@ -46,7 +46,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 true,
                 table -> {
                     table.rangeDeletions(); // throws if they are corrupt
-                    return table.cursor(range.from(), range.to(), false, Long.MAX_VALUE).next();
+                    return table.cursor(range.from(), range.to(), false).next();
                 });
     }
 

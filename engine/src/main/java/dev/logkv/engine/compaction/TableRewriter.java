@@ -86,8 +86,7 @@ public final class TableRewriter {
         long count = 0;
         for (BucketKey key : segment.keys()) {
             if (key.compareTo(meta.first()) >= 0 && key.compareTo(meta.last()) <= 0) {
-                TableCursor versions =
-                        table.cursor(key, KeySpan.closed(key, key).to(), false, Long.MAX_VALUE);
+                TableCursor versions = table.cursor(key, KeySpan.closed(key, key).to(), false);
                 while (versions.next()) {
                     if (segment.isCorrupt(versions.operation()) && !isDead(versions.operation())) {
                         count++;
@@ -99,7 +98,7 @@ public final class TableRewriter {
     }
 
     private boolean isDeadAt(BucketKey place) {
-        TableCursor cursor = table.cursor(place, null, false, Long.MAX_VALUE);
+        TableCursor cursor = table.cursor(place, null, false);
         return cursor.next()
                 && (meta.first().compareTo(cursor.operation()) > 0 || isDead(cursor.operation()));
     }

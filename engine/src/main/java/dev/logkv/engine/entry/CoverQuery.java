@@ -1,9 +1,11 @@
 package dev.logkv.engine.entry;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
- * A search for the newest range deletion that covers a key, made for a scan. It also finds how far
- * the answer holds in the scan's direction, so that the following keys need no search. Not
- * thread-safe.
+ * A search for the newest range deletion that covers a key. For a scan it also finds how far the
+ * answer holds in the scan's direction, so that the following keys need no search. Not thread-safe.
  */
 public final class CoverQuery {
 
@@ -14,18 +16,39 @@ public final class CoverQuery {
 
     private long covering = RangeDeletions.NOT_COVERED;
     private long ignoredUpTo;
-    private BucketKey bound;
+
+    /** Null for a point read, which does not need it. */
+    private @Nullable BucketKey bound;
 
     /**
      * @param newerThan deletions up to this sequence number may be ignored
      * @param sequenceMax the newest sequence number that the reader sees
      */
     public CoverQuery(BucketKey key, long newerThan, long sequenceMax, boolean reversed) {
+        this(
+                key,
+                newerThan,
+                sequenceMax,
+                reversed,
+                reversed ? BucketKey.startOf(key.bucket()) : BucketKey.endOf(key.bucket()));
+    }
+
+    private CoverQuery(
+            BucketKey key,
+            long newerThan,
+            long sequenceMax,
+            boolean reversed,
+            @Nullable BucketKey bound) {
         this.key = key;
         this.newerThan = newerThan;
         this.sequenceMax = sequenceMax;
         this.reversed = reversed;
-        this.bound = reversed ? BucketKey.startOf(key.bucket()) : BucketKey.endOf(key.bucket());
+        this.bound = bound;
+    }
+
+    /** Returns a query for one key only, which has no {@link #bound}. */
+    static CoverQuery ofPoint(BucketKey key, long newerThan, long sequenceMax) {
+        return new CoverQuery(key, newerThan, sequenceMax, false, null);
     }
 
     public BucketKey key() {
@@ -46,6 +69,9 @@ public final class CoverQuery {
 
     /** Reports a key at which the answer may change, on either side of the queried key. */
     public void mayChangeAt(BucketKey boundary) {
+        if (bound == null) {
+            return;
+        }
         boolean isNearer =
                 reversed
                         ? boundary.compareTo(key) <= 0 && boundary.compareTo(bound) > 0
@@ -70,11 +96,11 @@ public final class CoverQuery {
 
     /** Returns the end of the answer's key range: exclusive, or inclusive if reversed. */
     public BucketKey bound() {
-        return bound;
+        return Objects.requireNonNull(bound);
     }
 
     /** Returns whether the answer also decides about a later operation of the scan. */
     public boolean decides(Operation operation, long sequence) {
-        return sequence >= ignoredUpTo && bound.isAheadOf(operation, reversed);
+        return sequence >= ignoredUpTo && bound().isAheadOf(operation, reversed);
     }
 }

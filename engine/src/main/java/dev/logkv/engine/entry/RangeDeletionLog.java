@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeDeletionLog {
 
-    /** Checking this many deletions one by one is cheaper than sorting them. */
+    /** At most this many deletions are checked one by one. */
     private static final int UNSORTED_MAX = 16;
+
+    /** After this many searches through all unsorted deletions, they are sorted anyway. */
+    private static final int SEARCHES_MAX = 32;
 
     /** Approximate heap bytes of a sorted deletion, without its keys. */
     private static final long OBJECT_BYTES = 200;
@@ -32,6 +35,9 @@ public final class RangeDeletionLog {
     private volatile int count;
     private volatile long bytes;
     private volatile @Nullable Group newestGroup;
+
+    /** Searches through all unsorted deletions since the last sort. A lost update is harmless. */
+    private int searches;
 
     /** Appends a deletion that is newer than all others. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
@@ -52,8 +58,7 @@ public final class RangeDeletionLog {
      * @param sequenceMax the newest sequence number that the reader sees
      */
     public long covering(int bucket, byte[] key, long newerThan, long sequenceMax) {
-        CoverQuery query =
-                new CoverQuery(new BucketKey(bucket, key), newerThan, sequenceMax, false);
+        CoverQuery query = CoverQuery.ofPoint(new BucketKey(bucket, key), newerThan, sequenceMax);
         search(query);
         return query.covering();
     }
@@ -70,10 +75,11 @@ public final class RangeDeletionLog {
                 return;
             }
         }
-        if (next == 0 || !query.needs(all[next - 1].sequence())) {
-            return;
+        if (next < end && ++searches > SEARCHES_MAX) {
+            group = sortUpTo(end);
+        } else if (next > sortedEnd) {
+            group = query.needs(all[next - 1].sequence()) ? sortUpTo(end) : null;
         }
-        group = next > sortedEnd ? sortUpTo(end) : group;
         for (; group != null && !query.isCovered(); group = group.older()) {
             if (group.start() < end && query.needs(group.sorted().sequenceMax())) {
                 group.sorted().search(query);
@@ -94,10 +100,6 @@ public final class RangeDeletionLog {
             parts.addAll(group.sorted().newestWithin(from, to));
         }
         return parts;
-    }
-
-    public boolean isEmpty() {
-        return count == 0;
     }
 
     /** Returns the approximate heap usage, in bytes. */
@@ -122,6 +124,7 @@ public final class RangeDeletionLog {
 
     private @Nullable Group sortUpTo(int end) {
         synchronized (sorting) {
+            searches = 0;
             Group older = newestGroup;
             int start = older == null ? 0 : older.end();
             if (start >= end) {

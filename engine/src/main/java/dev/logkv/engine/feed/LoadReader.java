@@ -64,7 +64,7 @@ final class LoadReader implements AutoCloseable {
                     long number = TableFiles.number(name).getAsLong();
                     cursors.add(
                             Table.open(directory, number, storeId, arena, null)
-                                    .cursor(null, null, false, Long.MAX_VALUE));
+                                    .cursor(null, null, false));
                 }
             }
             this.entries = MergingCursor.of(cursors, false);

@@ -89,7 +89,7 @@ final class LoadMerge implements AutoCloseable {
     void read(Range range, Target target, LongConsumer progress) throws IOException {
         List<EntryCursor> cursors = new ArrayList<>();
         for (Table table : tables) {
-            cursors.add(table.cursor(range.from, range.to, false, Long.MAX_VALUE));
+            cursors.add(table.cursor(range.from, range.to, false));
         }
         EntryCursor all = MergingCursor.of(cursors, false);
         Operation last = new Operation();

@@ -3,23 +3,23 @@ package dev.logkv.engine.memtable;
 import dev.logkv.engine.entry.OperationKind;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How many keys a range of a memtable has.
- *
- * @param keys the number of keys, deleted ones included
- * @param net about how many of them add an entry to older data, less those that delete one
- */
-public record KeyCount(long keys, double net) {
-
-    static final KeyCount NONE = new KeyCount(0, 0);
+/** Estimates the entries of a key range from samples of a memtable's tree. */
+final class KeyCount {
 
     private static final int SAMPLES = 256;
 
     /** Multiples of the golden ratio spread the samples evenly, but at no regular distance. */
     private static final double SPREAD = 0.618033988749895;
 
-    /** Counts the keys between two bounds, of which the upper one is exclusive, or null. */
-    static KeyCount of(KeyNode root, byte[] from, byte @Nullable [] to, EntryTable entries) {
+    private KeyCount() {}
+
+    /**
+     * Returns about how many keys of a range add an entry to older data, less those that delete
+     * one.
+     *
+     * @param to exclusive, or null for the end of the bucket
+     */
+    static double estimate(KeyNode root, byte[] from, byte @Nullable [] to, EntryTable entries) {
         int start = rank(root, from, entries);
         int keys = (to == null ? root.keys : rank(root, to, entries)) - start;
         int samples = Math.min(keys, SAMPLES);
@@ -33,7 +33,7 @@ public record KeyCount(long keys, double net) {
                 sum--;
             }
         }
-        return keys <= 0 ? NONE : new KeyCount(keys, (double) keys * sum / samples);
+        return keys <= 0 ? 0 : (double) keys * sum / samples;
     }
 
     private static int rank(KeyNode node, byte[] key, EntryTable entries) {

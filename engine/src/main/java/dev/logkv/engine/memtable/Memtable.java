@@ -295,11 +295,13 @@ public final class Memtable implements AutoCloseable {
                 : new TreeCursor(root, table(), versions, firstSequence, numberEnd, range);
     }
 
-    /** Counts the keys from one place to another in the same bucket, or to the bucket's end. */
-    public KeyCount countKeys(BucketKey from, BucketKey to) {
+    /**
+     * Estimates the entries from one place to another in the same bucket, or to the bucket's end.
+     */
+    public double estimateKeys(BucketKey from, BucketKey to) {
         KeyNode root = tree(from.bucket(), count.getAcquire());
         byte[] end = to.bucket() == from.bucket() ? to.key() : null;
-        return root == null ? KeyCount.NONE : KeyCount.of(root, from.key(), end, table());
+        return root == null ? 0 : KeyCount.estimate(root, from.key(), end, table());
     }
 
     /** Returns the greatest sequence number so far. */

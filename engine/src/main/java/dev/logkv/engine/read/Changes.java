@@ -130,12 +130,7 @@ public final class Changes {
         for (int i = run.indexFor(from); i < run.count() && run.first(i).compareTo(to) < 0; i++) {
             if (run.table(i).properties().sequenceMax() > since) {
                 TableCursor cursor =
-                        run.table(i)
-                                .cursor(
-                                        BucketKey.later(run.first(i), from),
-                                        to,
-                                        false,
-                                        ReadPath.LATEST);
+                        run.table(i).cursor(BucketKey.later(run.first(i), from), to, false);
                 while (cursor.next()) {
                     if (cursor.sequence() > since) {
                         return true;

@@ -12,14 +12,13 @@ import java.util.Map;
 import java.util.function.ToDoubleBiFunction;
 
 /**
- * How many entries a range has, about. The indexes tell at once how many operations lie between two
- * keys. Where there are few, the entries are counted. Otherwise each index counts with what is in
- * it, less what newer deletions hide for certain: a key that was overwritten counts again until the
- * two are merged.
+ * How many entries a range has, about. Up to a limit, they are counted by a scan. Otherwise each
+ * index counts with what is in it, less what newer deletions hide for certain: a key that was
+ * overwritten counts again until the two are merged.
  */
 final class CountEstimate {
 
-    /** So few operations are read one by one. */
+    /** Up to this many entries are counted one by one. */
     private static final long READ_MAX = 4_000;
 
     private final ReadPath readPath;
@@ -43,24 +42,21 @@ final class CountEstimate {
         if (from.compareTo(to) >= 0) {
             return 0;
         }
+        long counted = counted();
+        if (counted <= READ_MAX) {
+            return counted;
+        }
         List<RangeDeletion> deletions = new ArrayList<>();
-        double operations = 0;
         double entries = 0;
         for (Memtable memtable : view.memtables) {
-            operations += memtable.countKeys(from, to).keys();
-            entries +=
-                    uncovered(
-                            memtable.lastSequence(),
-                            deletions,
-                            (first, end) -> memtable.countKeys(first, end).net());
+            entries += uncovered(memtable.lastSequence(), deletions, memtable::estimateKeys);
             deletions.addAll(memtable.rangeDeletions().within(from, to));
         }
         for (TableRun run : view.runs) {
-            operations += run.estimateCount(from, to);
             entries += uncovered(run.sequenceMax(), deletions, run::estimateLive);
             deletions.addAll(run.rangeDeletions(from, to));
         }
-        return operations <= READ_MAX ? counted() : Math.max(0, Math.round(entries));
+        return Math.max(counted, Math.round(entries));
     }
 
     /** Returns what an index has in the range, less what newer deletions cover. */
@@ -83,7 +79,8 @@ final class CountEstimate {
 
     private long counted() {
         long count = 0;
-        try (StoreCursor cursor = readPath.glance(bucket, range)) {
+        try (StoreCursor cursor =
+                readPath.glance(bucket, range.limit(Math.min(range.limit(), READ_MAX + 1)))) {
             while (cursor.next()) {
                 count++;
             }

@@ -92,7 +92,9 @@ final class LiveEntries {
         Consumer<Gap> record =
                 gap -> {
                     ReadPath.settle(view);
-                    reader.hints().add(gap);
+                    if (!all.hasHiddenCorruption()) {
+                        reader.hints().add(gap);
+                    }
                 };
         this.gaps = new GapTracker(reader.gaps(), record, reversed, sequence, nowMillis, start);
         Consumer<Gap> widen =

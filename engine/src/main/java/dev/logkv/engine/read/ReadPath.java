@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds values: asks the indexes, the newest first, where the newest visible operation on a key is,
- * and reads it there. Takes no lock and waits for nobody.
+ * and reads it there. A read never waits for a writer. It takes a lock only to build or extend a
+ * memtable's index of key order, range deletions or old versions.
  *
  * <p>The first index that knows the key decides, because all that it holds of a key is newer than
  * what the indexes after it do. A range deletion there that is newer than what was found, or that

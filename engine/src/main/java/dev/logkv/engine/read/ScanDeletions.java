@@ -23,6 +23,8 @@ final class ScanDeletions {
     /** The source in which the last search ended. */
     private int source;
 
+    private boolean hasHiddenCorruption;
+
     ScanDeletions(View view, long sequenceMax, boolean reversed) {
         this.view = view;
         this.sequenceMax = sequenceMax;
@@ -52,6 +54,7 @@ final class ScanDeletions {
             Gap own = hidden.firstFrom(key, false);
             if (own != null && own.from.compareTo(key) <= 0) {
                 key = own.to;
+                hasHiddenCorruption = true;
             } else {
                 CoverQuery query =
                         new CoverQuery(key, RangeDeletions.NOT_COVERED, sequenceMax, false);
@@ -63,6 +66,14 @@ final class ScanDeletions {
             }
         }
         return true;
+    }
+
+    /**
+     * Returns whether a source may have passed a corrupt block that only the transaction has
+     * deleted. The scan then knows nothing about committed data there.
+     */
+    boolean hasHiddenCorruption() {
+        return hasHiddenCorruption;
     }
 
     /** Searches the first sources until one covers the key, and returns its number. */

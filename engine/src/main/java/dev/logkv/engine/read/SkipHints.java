@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * The {@link Gap}s that scans have found, kept in memory so that later scans skip them.
  * Thread-safe.
  *
- * <p>A reader takes the gaps before its view, sequence number and time, so that none is newer than
- * what it reads. A snapshot or transaction therefore has a {@linkplain #fork fork}: the gaps that
- * were known when it began, and those that it finds itself.
+ * <p>A reader takes the gaps before its view and sequence number, so that none is newer than what
+ * it reads. A snapshot or transaction therefore has a {@linkplain #fork fork}: the gaps that were
+ * known when it began, and those that it finds itself.
  */
 public final class SkipHints {
 

@@ -167,16 +167,9 @@ public final class TableRun {
         return originalSequences[index] <= sequence;
     }
 
-    /** Returns about how many operations lie between two places. */
-    double estimateCount(BucketKey from, BucketKey to) {
-        double sum = 0;
-        for (int i = indexFor(from); i < tables.length && firsts[i].compareTo(to) < 0; i++) {
-            sum += tables[i].estimateCount(from, to);
-        }
-        return sum;
-    }
-
-    /** Returns the same less what deletions take away from older runs. */
+    /**
+     * Returns about how many entries a range has, less what its deletions remove from older runs.
+     */
     double estimateLive(BucketKey from, BucketKey to) {
         double sum = 0;
         for (int i = indexFor(from); i < tables.length && firsts[i].compareTo(to) < 0; i++) {
@@ -195,7 +188,7 @@ public final class TableRun {
         if (from.compareTo(properties.first()) <= 0 && to.compareTo(properties.last()) > 0) {
             return 1 - 2.0 * properties.tombstones() / properties.entries();
         }
-        TableCursor cursor = table.cursor(from, to, false, Long.MAX_VALUE);
+        TableCursor cursor = table.cursor(from, to, false);
         int seen = 0;
         int live = 0;
         while (seen < SAMPLES && cursor.next()) {

@@ -204,7 +204,7 @@ final class TableRunCursor implements SkippingCursor {
             Table table = run.table(opened);
             if (table.properties().last().compareTo(from) >= 0) {
                 BucketKey first = BucketKey.later(run.first(opened), from);
-                current = table.cursor(first, to, reversed, Long.MAX_VALUE);
+                current = table.cursor(first, to, reversed);
             }
         }
         return current;

@@ -96,6 +96,7 @@ final class OwnWrites {
     }
 
     Overlay overlay() {
+        keysToHide.sort(null); // neighbors share most of their path in the tree
         keysToHide.forEach(key -> hidden = hidden.with(Gap.hidden(key, key.successor())));
         keysToHide.clear();
         rangesToHide.forEach(range -> hidden = hidden.with(range));

@@ -85,35 +85,26 @@ final class BlockCursor {
         }
     }
 
-    /** Moves forwards to the next entry that the reader may see; false if there is none. */
-    boolean next(long sequenceMax) {
-        while (low < high) {
-            entry = next;
-            low++;
-            operation.at(bytes, EntryLayout.operation(bytes, entry));
-            next = operation.end();
-            if (isVisible(sequenceMax)) {
-                return true;
-            }
+    /** Moves forwards to the next entry; false if there is none. */
+    boolean next() {
+        if (low == high) {
+            return false;
         }
-        return false;
+        low++;
+        entry = next;
+        operation.at(bytes, EntryLayout.operation(bytes, entry));
+        next = operation.end();
+        return true;
     }
 
-    /** Moves backwards to the next entry that the reader may see; false if there is none. */
-    boolean previous(long sequenceMax) {
-        while (high > low) {
-            high--;
-            entry = entryAt(high);
-            if (isVisible(sequenceMax)) {
-                operation.at(bytes, EntryLayout.operation(bytes, entry));
-                return true;
-            }
+    /** Moves backwards to the next entry; false if there is none. */
+    boolean previous() {
+        if (low == high) {
+            return false;
         }
-        return false;
-    }
-
-    private boolean isVisible(long sequenceMax) {
-        return sequenceMax == Long.MAX_VALUE || sequence() <= sequenceMax;
+        entry = entryAt(--high);
+        operation.at(bytes, EntryLayout.operation(bytes, entry));
+        return true;
     }
 
     Operation operation() {

@@ -88,7 +88,7 @@ public final class CorruptTable {
 
             @Override
             public boolean next() {
-                while (!entries.next(Long.MAX_VALUE)) {
+                while (!entries.next()) {
                     int next = intact.nextSetBit(block + 1);
                     if (next < 0) {
                         return false;
@@ -151,12 +151,12 @@ public final class CorruptTable {
         BucketKey last = table.properties().last();
         if (before >= 0) {
             entries.enter(before);
-            entries.previous(Long.MAX_VALUE);
+            entries.previous();
             first = BucketKey.of(entries.operation());
         }
         if (after >= 0) {
             entries.enter(after);
-            entries.next(Long.MAX_VALUE);
+            entries.next();
             last = BucketKey.of(entries.operation());
         }
         return KeySpan.closed(first, last);

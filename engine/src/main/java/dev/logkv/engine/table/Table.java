@@ -287,18 +287,9 @@ public final class Table {
      *
      * @param from the first place, inclusive, or null for the beginning
      * @param to the last place, exclusive, or null for the end
-     * @param sequenceMax the newest sequence number that the cursor shows
      */
-    public TableCursor cursor(
-            @Nullable BucketKey from, @Nullable BucketKey to, boolean reversed, long sequenceMax) {
-        long newest = properties().sequenceMax();
-        return new TableCursor(
-                contents(),
-                from,
-                to,
-                reversed,
-                newest <= sequenceMax ? Long.MAX_VALUE : sequenceMax,
-                null);
+    public TableCursor cursor(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
+        return new TableCursor(contents(), from, to, reversed, null);
     }
 
     /**
@@ -310,7 +301,7 @@ public final class Table {
      */
     public TableCursor cursorForMerge(@Nullable BucketKey from) {
         TableContents read = contents();
-        return new TableCursor(read, from, null, false, Long.MAX_VALUE, read.beginMerge());
+        return new TableCursor(read, from, null, false, read.beginMerge());
     }
 
     /** Returns about how many operations lie between two places; a block has dozens. */

@@ -434,11 +434,15 @@ final class TableContents {
         if (block >= index.blocks() || !index.isSeparator(block, bucket, key)) {
             return false;
         }
-        if (isMemoryScarce()) {
-            loadBlock(block);
+        try {
+            if (isMemoryScarce()) {
+                loadBlock(block);
+            }
+            long base = blocks.base(block);
+            return Varlong.read(bytes(block, base), start(base)) > sequenceMax;
+        } catch (LogKVException.Corruption _) {
+            return false; // the search throws if it needs this block
         }
-        long base = blocks.base(block);
-        return Varlong.read(bytes(block, base), start(base)) > sequenceMax;
     }
 
     /** See {@link Table#read}. */

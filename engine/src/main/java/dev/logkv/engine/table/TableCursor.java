@@ -19,7 +19,6 @@ public final class TableCursor implements EntryCursor {
     private final BlockIndex index;
     private final BlockCursor entries;
     private final boolean reversed;
-    private final long sequenceMax;
 
     /** Loads the blocks for a merge, else null. */
     private final @Nullable ColdPages cold;
@@ -35,8 +34,6 @@ public final class TableCursor implements EntryCursor {
     private boolean entered;
 
     /**
-     * @param sequenceMax the newest sequence number to show; {@code Long.MAX_VALUE} for all, which
-     *     takes less time
      * @param cold loads the blocks for a merge, else null
      */
     TableCursor(
@@ -44,14 +41,12 @@ public final class TableCursor implements EntryCursor {
             @Nullable BucketKey from,
             @Nullable BucketKey to,
             boolean reversed,
-            long sequenceMax,
             @Nullable ColdPages cold) {
         contents.verifyIndex();
         this.contents = contents;
         this.index = contents.index();
         this.entries = new BlockCursor(contents);
         this.reversed = reversed;
-        this.sequenceMax = sequenceMax;
         this.cold = cold;
         this.from = from;
         this.to = to;
@@ -63,7 +58,7 @@ public final class TableCursor implements EntryCursor {
     public boolean next() {
         while (true) {
             if (entered) {
-                if (reversed ? entries.previous(sequenceMax) : entries.next(sequenceMax)) {
+                if (reversed ? entries.previous() : entries.next()) {
                     return true;
                 }
                 leave();

@@ -130,7 +130,7 @@ public final class TableDump {
                                 Locale.ROOT, " (%,d before compression)", index.dataBytes(block)),
                 index.entries(block),
                 OperationText.of(index.separator(block)));
-        while (entries.next(Long.MAX_VALUE)) {
+        while (entries.next()) {
             Operation operation = entries.operation();
             out.line("              %,d: %s", entries.sequence(), OperationText.of(operation));
         }

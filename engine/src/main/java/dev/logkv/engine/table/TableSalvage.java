@@ -290,7 +290,7 @@ public final class TableSalvage implements EntryCursor {
 
     @Override
     public boolean next() {
-        while (!entered || !entries.next(Long.MAX_VALUE)) {
+        while (!entered || !entries.next()) {
             block = whole.nextSetBit(block + 1);
             if (block < 0) {
                 block = index.blocks();

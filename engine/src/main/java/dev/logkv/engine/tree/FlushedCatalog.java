@@ -48,7 +48,7 @@ final class FlushedCatalog {
             for (TableMeta meta : run.tables()) {
                 if (meta.first().compareTo(end) < 0) {
                     Table table = tables.apply(meta.number());
-                    read(table.cursor(meta.first(), end, false, Long.MAX_VALUE), replacedAt);
+                    read(table.cursor(meta.first(), end, false), replacedAt);
                 }
             }
         }

@@ -162,7 +162,7 @@ public final class TableSet implements OpenFiles {
 
     private static void readUpTo(BucketKey end, Table table) {
         table.rangeDeletions();
-        TableCursor cursor = table.cursor(null, end, false, Long.MAX_VALUE);
+        TableCursor cursor = table.cursor(null, end, false);
         while (cursor.next()) {
             // verified at the first touch
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.entry.KeyRange;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -182,7 +183,7 @@ class MemtableFindTest {
                 memtable.index(ends[i], ends[i + 1]);
                 find(memtable, i % 3, keys[i % count], Long.MAX_VALUE);
             }
-            memtable.cursor(Long.MAX_VALUE); // a sorted run takes memory, too
+            memtable.scan(new KeyRange(0, null, null, false), Long.MAX_VALUE); // builds a tree
 
             long before = allocatedBytes();
             int found = 0;

@@ -185,7 +185,7 @@ class MemtableRangeDeletionsTest {
             memtable.index(from, log.end());
             long before = memtable.memoryBytes();
             assertThat(memtable.hasRangeDeletions()).isFalse();
-            assertThat(memtable.rangeDeletions().isEmpty()).isTrue();
+            assertThat(memtable.rangeDeletions().between(0, FIRST)).isEmpty();
 
             from = log.end();
             log.deleteRange(BUCKET, key(0), new byte[0]);

@@ -35,7 +35,7 @@ class TreeCursorTest {
                     newest.put(key, memtable.lastSequence());
                 }
                 assertSkips(random, keys, memtable, newest);
-                assertThat(count(memtable).keys()).isEqualTo(newest.size());
+                assertThat(count(memtable)).isEqualTo(newest.size());
             }
         }
     }
@@ -91,7 +91,7 @@ class TreeCursorTest {
             }
             long unsorted = memtable.memoryBytes();
 
-            assertThat(count(memtable).keys()).isEqualTo(1);
+            assertThat(count(memtable)).isEqualTo(1);
             assertThat(memtable.memoryBytes() - unsorted).isBetween(1L, 200L);
 
             memtable.scan(new KeyRange(1, null, null, false), Long.MAX_VALUE);
@@ -99,8 +99,8 @@ class TreeCursorTest {
         }
     }
 
-    private static KeyCount count(Memtable memtable) {
-        return memtable.countKeys(BucketKey.startOf(BUCKET), BucketKey.endOf(BUCKET));
+    private static double count(Memtable memtable) {
+        return memtable.estimateKeys(BucketKey.startOf(BUCKET), BucketKey.endOf(BUCKET));
     }
 
     private static void put(TestLog log, Memtable memtable, int bucket, byte[] key) {

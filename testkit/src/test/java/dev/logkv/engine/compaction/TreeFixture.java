@@ -213,7 +213,7 @@ final class TreeFixture implements AutoCloseable {
                 number,
                 key -> {
                     Source source = new Source();
-                    TableCursor cursor = table(key).cursor(null, null, false, Long.MAX_VALUE);
+                    TableCursor cursor = table(key).cursor(null, null, false);
                     while (cursor.next()) {
                         source.add(Written.of(cursor.operation(), cursor.sequence()));
                     }

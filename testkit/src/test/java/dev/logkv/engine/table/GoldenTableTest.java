@@ -44,7 +44,7 @@ class GoldenTableTest {
         Table table = tables.open(SmallTable.NUMBER);
         table.verify();
         assertThat(table.hashSeed()).isEqualTo(TableFixture.HASH_SEED);
-        assertThat(TableFixture.all(table.cursor(null, null, false, Long.MAX_VALUE)))
+        assertThat(TableFixture.all(table.cursor(null, null, false)))
                 .isEqualTo(SmallTable.entries());
         assertThat(table.rangeDeletions().all())
                 .containsExactlyInAnyOrderElementsOf(SmallTable.deletions());

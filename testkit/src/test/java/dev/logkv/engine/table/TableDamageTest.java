@@ -128,7 +128,7 @@ class TableDamageTest {
     }
 
     private static List<Entry> scan(Table table, boolean reversed) {
-        return TableFixture.all(table.cursor(null, null, reversed, Long.MAX_VALUE));
+        return TableFixture.all(table.cursor(null, null, reversed));
     }
 
     private static boolean isWhole(Table table) {

@@ -89,8 +89,8 @@ public final class TableFuzz {
     }
 
     private static void walk(Table table, boolean sound) {
-        List<Entry> forwards = all(table.cursor(null, null, false, Long.MAX_VALUE));
-        List<Entry> backwards = all(table.cursor(null, null, true, Long.MAX_VALUE));
+        List<Entry> forwards = all(table.cursor(null, null, false));
+        List<Entry> backwards = all(table.cursor(null, null, true));
         int deletions = table.rangeDeletions().all().size();
         if (sound) {
             require(forwards.equals(backwards.reversed()), "backwards is not forwards");
@@ -139,11 +139,11 @@ public final class TableFuzz {
 
     private static void seek(Table table, BucketKey place) {
         for (boolean reversed : new boolean[] {false, true}) {
-            TableCursor cursor = table.cursor(PLACES.getFirst(), null, reversed, 40);
+            TableCursor cursor = table.cursor(PLACES.getFirst(), null, reversed);
             if (cursor.next() && cursor.seek(place)) {
                 all(cursor);
             }
-            all(table.cursor(place, PLACES.getLast(), reversed, Long.MAX_VALUE));
+            all(table.cursor(place, PLACES.getLast(), reversed));
         }
     }
 

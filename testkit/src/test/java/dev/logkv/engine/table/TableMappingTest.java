@@ -61,7 +61,7 @@ class TableMappingTest {
             truncate();
             assertThatThrownBy(() -> TableFixture.find(touched, place, 1))
                     .isInstanceOf(InternalError.class);
-            assertThatThrownBy(() -> touched.cursor(null, null, true, 1).next())
+            assertThatThrownBy(() -> touched.cursor(null, null, true).next())
                     .isInstanceOf(InternalError.class);
             assertThatThrownBy(() -> TableFixture.find(untouched, place, 1))
                     .isInstanceOf(InternalError.class);
@@ -89,7 +89,7 @@ class TableMappingTest {
                 }
             }
             assertThat(errors).isBetween(KEYS / 10, KEYS / 3);
-            assertThat(TableFixture.all(table.cursor(null, null, false, 1))).isEqualTo(entries);
+            assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(entries);
             assertThatThrownBy(table::verify).isInstanceOf(Corruption.class);
         }
     }

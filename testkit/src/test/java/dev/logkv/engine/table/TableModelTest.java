@@ -142,19 +142,16 @@ class TableModelTest {
         @Nullable BucketKey from = random.nextInt(4) == 0 ? null : place(random, keys);
         @Nullable BucketKey to = random.nextInt(4) == 0 ? null : place(random, keys);
         boolean reversed = random.nextBoolean();
-        long sequenceMax = random.nextLong(SEQUENCE_MAX + 1);
-        TableCursor cursor = table.cursor(from, to, reversed, sequenceMax);
-        assertThat(TableFixture.all(cursor)).isEqualTo(within(from, to, reversed, sequenceMax));
+        TableCursor cursor = table.cursor(from, to, reversed);
+        assertThat(TableFixture.all(cursor)).isEqualTo(within(from, to, reversed));
         assertThat(cursor.next()).isFalse();
     }
 
-    private List<Entry> within(
-            @Nullable BucketKey from, @Nullable BucketKey to, boolean reversed, long sequenceMax) {
+    private List<Entry> within(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
         NavigableSet<Entry> ordered = reversed ? model.descendingSet() : model;
         return ordered.stream()
                 .filter(entry -> from == null || from.compareTo(entry.place()) <= 0)
                 .filter(entry -> to == null || to.compareTo(entry.place()) > 0)
-                .filter(entry -> entry.sequence() <= sequenceMax)
                 .toList();
     }
 
@@ -162,9 +159,8 @@ class TableModelTest {
         @Nullable BucketKey from = random.nextBoolean() ? null : place(random, keys);
         @Nullable BucketKey to = random.nextBoolean() ? null : place(random, keys);
         boolean reversed = random.nextBoolean();
-        long sequenceMax = random.nextLong(SEQUENCE_MAX + 1);
-        TableCursor cursor = table.cursor(from, to, reversed, sequenceMax);
-        List<Entry> left = within(from, to, reversed, sequenceMax);
+        TableCursor cursor = table.cursor(from, to, reversed);
+        List<Entry> left = within(from, to, reversed);
         boolean more = true;
         while (more) {
             int next = 0;

@@ -167,8 +167,8 @@ class TableWriterTest {
         table.verify();
         assertThat(table.rangeDeletions().all()).containsExactlyInAnyOrderElementsOf(deletions);
         assertThat(TableFixture.find(table, BucketKey.startOf(3), 99)).isEmpty();
-        assertThat(table.cursor(null, null, false, 99).next()).isFalse();
-        assertThat(table.cursor(null, null, true, 99).seek(BucketKey.startOf(1))).isFalse();
+        assertThat(table.cursor(null, null, false).next()).isFalse();
+        assertThat(table.cursor(null, null, true).seek(BucketKey.startOf(1))).isFalse();
     }
 
     @ParameterizedTest
@@ -221,14 +221,14 @@ class TableWriterTest {
         for (long number = 1; number <= 2; number++) {
             Arena arena = Arena.ofShared();
             Table table = Table.open(tables.directory, number, TableFixture.STORE_ID, arena, null);
-            TableCursor cursor = table.cursor(null, null, false, 99);
+            TableCursor cursor = table.cursor(null, null, false);
             assertThat(cursor.next()).isTrue();
             BucketKey place = Entry.of(cursor.operation(), cursor.sequence()).place();
             assertThat(TableFixture.find(table, place, 99)).isPresent();
             arena.close();
             assertThatThrownBy(() -> TableFixture.find(table, place, 99))
                     .isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(() -> table.cursor(null, null, false, 99).next())
+            assertThatThrownBy(() -> table.cursor(null, null, false).next())
                     .isInstanceOf(IllegalStateException.class);
         }
     }
@@ -246,7 +246,7 @@ class TableWriterTest {
                                                 new byte[40]))
                         .toList();
         tables.write(1, TableFixture.settings(256, new ZeroRuns()), entries, List.of());
-        TableCursor cursor = tables.open(1).cursor(null, null, false, 1);
+        TableCursor cursor = tables.open(1).cursor(null, null, false);
         assertThat(cursor.next()).isTrue();
         Operation first = new Operation();
         first.copyFrom(cursor.operation());

@@ -73,7 +73,7 @@ public class TableBenchmark {
         }
         arena = Arena.ofShared();
         table = Table.open(directory, 1, null, arena, null);
-        cursor = table.cursor(null, null, false, Long.MAX_VALUE);
+        cursor = table.cursor(null, null, false);
         while (cursor.next()) {
             step++;
         }
@@ -128,7 +128,7 @@ public class TableBenchmark {
     /** Opens a cursor at a random key: a search among the blocks, and one in a block. */
     @Benchmark
     public boolean blockSearch() {
-        cursor = table.cursor(new BucketKey(0, present()), null, false, Long.MAX_VALUE);
+        cursor = table.cursor(new BucketKey(0, present()), null, false);
         return cursor.next();
     }
 
