@@ -108,13 +108,17 @@ class LocalCorruptionTest {
 
     @Test
     void scan_afterARolledBackTransactionDeletedTheCorruptBlock_stillFails() throws IOException {
-        corruptTableOverAllKeys();
+        for (int i = 0; i < KEYS; i++) {
+            db().put(key(i), value(i == BAD ? MARK : ""));
+        }
+        db().flush();
+        corruptMark(".table");
         db().compact();
         Range lost = store.lostRanges().getFirst().range();
-        for (int i = 0; i < KEYS; i++) {
-            if (!lost.contains(key(i))) {
-                db().delete(key(i));
-            }
+        db().deleteRange(Range.of(key(100), lost.from()));
+        db().deleteRange(Range.from(lost.to()));
+        for (int i = 0; i < 100; i++) {
+            db().delete(key(i));
         }
 
         try (Transaction rolledBack = db().begin();

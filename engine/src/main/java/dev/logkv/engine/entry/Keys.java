@@ -101,12 +101,15 @@ public final class Keys {
             MemorySegment right,
             long rightOffset,
             int rightLength) {
-        int common = commonBytes(left, leftOffset, leftLength, right, rightOffset, rightLength);
-        return common == leftLength || common == rightLength
-                ? Integer.compare(leftLength, rightLength)
-                : Byte.compareUnsigned(
-                        left.get(Layouts.U8, leftOffset + common),
-                        right.get(Layouts.U8, rightOffset + common));
+        int length = Math.min(leftLength, rightLength);
+        for (int at = 0; at < length; at += Long.BYTES) {
+            long leftWord = prefix(left, leftOffset + at, length - at);
+            long rightWord = prefix(right, rightOffset + at, length - at);
+            if (leftWord != rightWord) {
+                return Long.compareUnsigned(leftWord, rightWord);
+            }
+        }
+        return Integer.compare(leftLength, rightLength);
     }
 
     /**

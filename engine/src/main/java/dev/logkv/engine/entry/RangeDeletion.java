@@ -34,6 +34,10 @@ public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
                 : this;
     }
 
+    boolean contains(RangeDeletion other) {
+        return from.compareTo(other.from) <= 0 && to.compareTo(other.to) >= 0;
+    }
+
     /** Tells a query about this deletion, and returns whether it covers the key. */
     boolean answers(CoverQuery query) {
         query.mayChangeAt(from);

@@ -27,10 +27,16 @@ public final class RangeDeletionLog {
     /** The deletions from {@code start} to {@code end}, exclusive, and a link to older groups. */
     private record Group(RangeDeletions sorted, int start, int end, @Nullable Group older) {}
 
+    /**
+     * A deletion, and how many come before it when those directly before it that it contains are
+     * left out. A sliding window deletes ever larger ranges, of which only the last is checked.
+     */
+    private record Logged(RangeDeletion deletion, int before) {}
+
     private final Object sorting = new Object();
 
     /** Replaced before {@link #count} grows, and read after it. */
-    private volatile RangeDeletion[] deletions = {};
+    private volatile Logged[] deletions = {};
 
     private volatile int count;
     private volatile long bytes;
@@ -45,7 +51,11 @@ public final class RangeDeletionLog {
         if (count == deletions.length) {
             deletions = Arrays.copyOf(deletions, Math.max(UNSORTED_MAX, 2 * count));
         }
-        deletions[count] = deletion;
+        int before = count;
+        while (before > 0 && deletion.contains(deletions[before - 1].deletion())) {
+            before = deletions[before - 1].before();
+        }
+        deletions[count] = new Logged(deletion, before);
         bytes += OBJECT_BYTES + deletion.from().key().length + deletion.to().key().length;
         count++;
     }
@@ -66,22 +76,23 @@ public final class RangeDeletionLog {
     /** Answers a query, newest deletion first. */
     public void search(CoverQuery query) {
         int end = countUpTo(query.sequenceMax());
-        RangeDeletion[] all = deletions;
+        Logged[] all = deletions;
         Group group = newestGroup;
         int sortedEnd = group == null ? 0 : group.end();
         int next = end;
-        for (; next > Math.max(sortedEnd, end - UNSORTED_MAX); next--) {
-            if (!query.needs(all[next - 1].sequence()) || all[next - 1].answers(query)) {
+        int checked = 0;
+        for (; next > sortedEnd && checked < UNSORTED_MAX; checked++) {
+            RangeDeletion deletion = all[next - 1].deletion();
+            if (!query.needs(deletion.sequence()) || deletion.answers(query)) {
                 return;
             }
+            next = all[next - 1].before();
         }
-        if (next < end && ++searches > SEARCHES_MAX) {
+        if (next > sortedEnd || (checked > 1 && ++searches > SEARCHES_MAX)) {
             group = sortUpTo(end);
-        } else if (next > sortedEnd) {
-            group = query.needs(all[next - 1].sequence()) ? sortUpTo(end) : null;
         }
         for (; group != null && !query.isCovered(); group = group.older()) {
-            if (group.start() < end && query.needs(group.sorted().sequenceMax())) {
+            if (group.start() < next && query.needs(group.sorted().sequenceMax())) {
                 group.sorted().search(query);
             }
         }
@@ -90,7 +101,7 @@ public final class RangeDeletionLog {
     /** Returns the deletions after one sequence number and up to another, oldest first. */
     public List<RangeDeletion> between(long newerThan, long sequenceMax) {
         int end = countUpTo(sequenceMax);
-        return List.of(Arrays.copyOfRange(deletions, Math.min(countUpTo(newerThan), end), end));
+        return range(countUpTo(newerThan), end);
     }
 
     /** Returns the deleted parts of a key range; they may overlap. */
@@ -107,13 +118,22 @@ public final class RangeDeletionLog {
         return bytes;
     }
 
+    private List<RangeDeletion> range(int start, int end) {
+        Logged[] all = deletions;
+        List<RangeDeletion> range = new ArrayList<>();
+        for (int i = start; i < end; i++) {
+            range.add(all[i].deletion());
+        }
+        return range;
+    }
+
     private int countUpTo(long sequenceMax) {
         int high = count;
-        RangeDeletion[] all = deletions;
-        int low = high > 0 && all[high - 1].sequence() <= sequenceMax ? high : 0;
+        Logged[] all = deletions;
+        int low = high > 0 && all[high - 1].deletion().sequence() <= sequenceMax ? high : 0;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (all[middle].sequence() <= sequenceMax) {
+            if (all[middle].deletion().sequence() <= sequenceMax) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -130,8 +150,7 @@ public final class RangeDeletionLog {
             if (start >= end) {
                 return older;
             }
-            List<RangeDeletion> members =
-                    new ArrayList<>(Arrays.asList(deletions).subList(start, end));
+            List<RangeDeletion> members = range(start, end);
             while (older != null && older.end() - older.start() < 2 * members.size()) {
                 members.addAll(older.sorted().all());
                 start = older.start();

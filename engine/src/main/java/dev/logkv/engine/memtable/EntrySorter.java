@@ -31,6 +31,9 @@ final class EntrySorter {
     /** Groups of so many entries or fewer are sorted by insertion. */
     private static final int SMALL_GROUP = 32;
 
+    /** This many entries or fewer are sorted without windows, which take longer to set up. */
+    private static final int FEW = 4;
+
     /** The depth of the window that holds the bucket; the key's first is eight later, at 0. */
     private static final int BUCKET_DEPTH = -Long.BYTES;
 
@@ -77,10 +80,33 @@ final class EntrySorter {
 
     /** Sorts entry numbers in place, and returns them. */
     static int[] sort(EntryTable entries, int[] numbers) {
-        if (numbers.length > 1) {
+        if (numbers.length > FEW) {
             new EntrySorter(entries, numbers).sort();
+        } else if (numbers.length > 1) {
+            sortFew(entries, numbers);
         }
         return numbers;
+    }
+
+    private static void sortFew(EntryTable entries, int[] numbers) {
+        Operation inserted = new Operation();
+        for (int i = 1; i < numbers.length; i++) {
+            int number = numbers[i];
+            entries.read(number, inserted);
+            int at = i;
+            for (;
+                    at > 0
+                            && isBefore(
+                                    inserted,
+                                    number,
+                                    entries.peek(numbers[at - 1]),
+                                    numbers[at - 1],
+                                    0);
+                    at--) {
+                numbers[at] = numbers[at - 1];
+            }
+            numbers[at] = number;
+        }
     }
 
     private void sort() {
@@ -323,16 +349,23 @@ final class EntrySorter {
     }
 
     private boolean isBeforeFrom(int depth, int number, int other) {
-        entries.read(number, left);
-        entries.read(other, right);
-        int shortest = Math.min(left.keyBytes(), right.keyBytes());
-        int from = Math.min(depth, shortest);
+        return isBefore(
+                entries.read(number, left), number, entries.read(other, right), other, depth);
+    }
+
+    /** Compares two entries whose keys are equal up to a depth. */
+    private static boolean isBefore(
+            Operation left, int number, Operation right, int other, int depth) {
+        if (left.bucket() != right.bucket()) {
+            return left.bucket() < right.bucket();
+        }
+        int from = Math.min(depth, Math.min(left.keyBytes(), right.keyBytes()));
         int keys =
                 Keys.compare(
-                        log,
+                        left.bytes(),
                         left.keyOffset() + from,
                         left.keyBytes() - from,
-                        log,
+                        right.bytes(),
                         right.keyOffset() + from,
                         right.keyBytes() - from);
         return keys != 0 ? keys < 0 : number > other;

@@ -79,7 +79,7 @@ final class TreeUpdate {
     }
 
     private KeyNode[] insertIntoLeaf(KeyNode leaf, int fence) {
-        long[] slots = new long[leaf.size() + 1];
+        long[] slots = {};
         int size = 0;
         int copied = 0;
         boolean keepsPrefix = true;
@@ -87,14 +87,15 @@ final class TreeUpdate {
         do {
             int found = leaf.search(key, entries);
             int index = found < 0 ? ~found : found;
-            if (size + leaf.size() - copied == slots.length) {
-                slots = Arrays.copyOf(slots, 2 * slots.length);
+            int needed = size + leaf.size() - copied + (found < 0 ? 1 : 0);
+            if (needed > slots.length) {
+                slots = Arrays.copyOf(slots, Math.max(needed, 2 * slots.length));
             }
             System.arraycopy(leaf.slots, copied, slots, size, index - copied);
             size += index - copied;
             copied = found < 0 ? index : index + 1;
             int number = batch[next++];
-            keepsPrefix = keepsPrefix && leaf.sharesPrefix(key);
+            keepsPrefix = keepsPrefix && (found >= 0 || leaf.sharesPrefix(key));
             slots[size++] = keepsPrefix ? leaf.slotFor(key, number) : number;
             newest = Math.max(newest, number);
             loadKey();
@@ -165,7 +166,7 @@ final class TreeUpdate {
 
     private void loadKey() {
         if (next < batchSize) {
-            if (next % EntryTable.BATCH == 0) {
+            if (next % EntryTable.BATCH == 0 && batchSize > EntryTable.BATCH) {
                 entries.touch(batch, next, Math.min(next + EntryTable.BATCH, batchSize));
             }
             Operation operation = entries.peek(batch[next]);
