@@ -14,7 +14,7 @@ public final class Shapes {
                     new Shape("queue", RANGES, QueueShapes::queue),
                     new Shape("timers", RANGES, 5_000, RankingShapes::timers),
                     new Shape("stack", RANGES, QueueShapes::stack),
-                    new Shape("leaderboard", RANGES, RankingShapes::leaderboard),
+                    new Shape("leaderboard", RANGES, 20_000, RankingShapes::leaderboard),
                     new Shape("drop-prefix-get", RANGES, RangeDeletionShapes::dropPrefixGet),
                     new Shape("drop-prefix-scan", RANGES, RangeDeletionShapes::dropPrefixScan),
                     new Shape(

@@ -11,9 +11,11 @@ final class RecentScans {
 
     private long totalAtStart;
     private long inLastInterval;
+    private long lastTotal;
 
     /**
-     * Returns the scans of the last interval, or of the current one if there are more.
+     * Returns the scans of the last interval, or of the current one if there are more. Returns 0
+     * if there was none since the last call, because scans that have stopped gain nothing.
      *
      * @param total the scans since the store was opened
      */
@@ -23,6 +25,8 @@ final class RecentScans {
             inLastInterval = total - totalAtStart;
             totalAtStart = total;
         }
-        return Math.max(inLastInterval, total - totalAtStart);
+        boolean hasStopped = total == lastTotal;
+        lastTotal = total;
+        return hasStopped ? 0 : Math.max(inLastInterval, total - totalAtStart);
     }
 }

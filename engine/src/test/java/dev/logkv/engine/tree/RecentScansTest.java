@@ -1,0 +1,26 @@
+package dev.logkv.engine.tree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class RecentScansTest {
+
+    private final RecentScans scans = new RecentScans();
+
+    @Test
+    void count_scansContinue_isThatOfOneFlushInterval() {
+        scans.count(1, 0);
+        assertThat(scans.count(1, 900)).isEqualTo(900);
+        assertThat(scans.count(2, 1_000)).isEqualTo(1_000);
+        assertThat(scans.count(2, 1_010)).isEqualTo(1_000);
+        assertThat(scans.count(3, 1_020)).isEqualTo(20);
+    }
+
+    @Test
+    void count_scansHaveStopped_isZero() {
+        scans.count(1, 0);
+        scans.count(1, 1_000);
+        assertThat(scans.count(2, 1_000)).isZero();
+    }
+}
