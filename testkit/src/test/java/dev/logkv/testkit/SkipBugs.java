@@ -40,7 +40,7 @@ final class SkipBugs {
                 SeededBug.of(
                         "a tombstone is skipped without what it shadows",
                         "entry/MergingCursor.java",
-                        "reached = BucketKey.boundBefore(source.operation(), reversed);",
+                        "reached = BucketKey.boundBefore(source.operation, reversed);",
                         "",
                         MODEL),
                 SeededBug.of(

@@ -89,15 +89,16 @@ public final class MergingCursor implements EntryCursor {
             if (source == null) {
                 continue;
             }
-            if (!started || reached.isAheadOf(source.operation(), reversed)) {
+            if (!started || reached.isAheadOf(source.operation, reversed)) {
                 SkippingCursor cursor = (SkippingCursor) source.cursor;
                 if (!cursor.skip(reached, i >= firstHidden ? Long.MAX_VALUE : upTo)) {
                     sources[i] = null;
                     continue;
                 }
+                source.operation = cursor.operation();
                 source.load();
-                if (i > 0 && reached.isAheadOf(source.operation(), reversed)) {
-                    reached = BucketKey.boundBefore(source.operation(), reversed);
+                if (i > 0 && reached.isAheadOf(source.operation, reversed)) {
+                    reached = BucketKey.boundBefore(source.operation, reversed);
                 }
             }
             heap[size++] = source;
@@ -118,7 +119,7 @@ public final class MergingCursor implements EntryCursor {
 
     @Override
     public Operation operation() {
-        return size == 1 ? heap[0].operation() : heap[0].operation;
+        return heap[0].operation;
     }
 
     @Override
@@ -138,6 +139,7 @@ public final class MergingCursor implements EntryCursor {
 
     private boolean advance(Source source) {
         if (source.cursor.next()) {
+            source.operation = source.cursor.operation();
             return true;
         }
         sources[source.index] = null;
@@ -231,13 +233,8 @@ public final class MergingCursor implements EntryCursor {
             this.index = index;
         }
 
-        Operation operation() {
-            return cursor.operation();
-        }
-
         /** Reads what comparisons need. The last remaining source is never compared. */
         void load() {
-            operation = cursor.operation();
             bucket = operation.bucket();
             prefix = Keys.prefix(operation.bytes(), operation.keyOffset(), operation.keyBytes());
         }

@@ -12,10 +12,12 @@ final class RecentScans {
     private long totalAtStart;
     private long inLastInterval;
     private long lastTotal;
+    private boolean wasScanned;
 
     /**
      * Returns the scans of the last interval, or of the current one if there are more. Returns 0
-     * if there was none since the last call, because scans that have stopped gain nothing.
+     * unless there were scans both before and after the last call: scans that have stopped gain
+     * nothing, and the last call may be long ago.
      *
      * @param total the scans since the store was opened
      */
@@ -25,8 +27,10 @@ final class RecentScans {
             inLastInterval = total - totalAtStart;
             totalAtStart = total;
         }
-        boolean hasStopped = total == lastTotal;
+        boolean isScanned = total > lastTotal;
+        boolean continues = isScanned && wasScanned;
         lastTotal = total;
-        return hasStopped ? 0 : Math.max(inLastInterval, total - totalAtStart);
+        wasScanned = isScanned;
+        return continues ? Math.max(inLastInterval, total - totalAtStart) : 0;
     }
 }

@@ -10,17 +10,17 @@ class RecentScansTest {
 
     @Test
     void count_scansContinue_isThatOfOneFlushInterval() {
-        scans.count(1, 0);
-        assertThat(scans.count(1, 900)).isEqualTo(900);
-        assertThat(scans.count(2, 1_000)).isEqualTo(1_000);
-        assertThat(scans.count(2, 1_010)).isEqualTo(1_000);
+        scans.count(1, 1);
+        assertThat(scans.count(1, 900)).isEqualTo(899);
+        assertThat(scans.count(2, 1_000)).isEqualTo(999);
+        assertThat(scans.count(2, 1_010)).isEqualTo(999);
         assertThat(scans.count(3, 1_020)).isEqualTo(20);
     }
 
     @Test
     void count_scansHaveStopped_isZero() {
         scans.count(1, 0);
-        scans.count(1, 1_000);
+        assertThat(scans.count(2, 1_000)).isZero();
         assertThat(scans.count(2, 1_000)).isZero();
     }
 }
