@@ -15,6 +15,11 @@ public final class PersistentMap<V> {
     public static final class Node<V> {
 
         private final BucketKey key;
+
+        /** The key's bucket and first bytes, so that most comparisons read no other object. */
+        private final int bucket;
+
+        private final long prefix;
         private final V value;
         private final @Nullable Node<V> left;
         private final @Nullable Node<V> right;
@@ -24,15 +29,29 @@ public final class PersistentMap<V> {
 
         private final byte rightHeight;
 
+        /** Creates a leaf. */
+        private Node(BucketKey key, V value) {
+            this.key = key;
+            this.bucket = key.bucket();
+            this.prefix = Keys.prefix(key.key());
+            this.value = value;
+            this.left = null;
+            this.right = null;
+            this.leftHeight = 0;
+            this.rightHeight = 0;
+        }
+
+        /** Copies an entry, with other children. */
         private Node(
-                BucketKey key,
-                V value,
+                Node<V> entry,
                 @Nullable Node<V> left,
                 int leftHeight,
                 @Nullable Node<V> right,
                 int rightHeight) {
-            this.key = key;
-            this.value = value;
+            this.key = entry.key;
+            this.bucket = entry.bucket;
+            this.prefix = entry.prefix;
+            this.value = entry.value;
             this.left = left;
             this.right = right;
             this.leftHeight = (byte) leftHeight;
@@ -48,15 +67,21 @@ public final class PersistentMap<V> {
         }
 
         private Node<V> withLeft(@Nullable Node<V> child) {
-            return new Node<>(key, value, child, height(child), right, rightHeight);
+            return new Node<>(this, child, height(child), right, rightHeight);
         }
 
         private Node<V> withRight(@Nullable Node<V> child) {
-            return new Node<>(key, value, left, leftHeight, child, height(child));
+            return new Node<>(this, left, leftHeight, child, height(child));
         }
 
-        private Node<V> withEntry(BucketKey newKey, V newValue) {
-            return new Node<>(newKey, newValue, left, leftHeight, right, rightHeight);
+        private Node<V> withEntry(Node<V> entry) {
+            return new Node<>(entry, left, leftHeight, right, rightHeight);
+        }
+
+        private int compareTo(BucketKey other, long otherPrefix) {
+            return bucket == other.bucket() && prefix != otherPrefix
+                    ? Long.compareUnsigned(prefix, otherPrefix)
+                    : key.compareTo(other);
         }
 
         private Node<V> balanced() {
@@ -115,10 +140,11 @@ public final class PersistentMap<V> {
     }
 
     private @Nullable Node<V> nearest(BucketKey key, boolean inclusive, int side) {
+        long prefix = Keys.prefix(key.key());
         Node<V> nearest = null;
         Node<V> node = root;
         while (node != null) {
-            int order = side * Integer.signum(node.key.compareTo(key));
+            int order = side * Integer.signum(node.compareTo(key, prefix));
             if (order == 0 && inclusive) {
                 return node;
             }
@@ -138,7 +164,7 @@ public final class PersistentMap<V> {
     }
 
     public PersistentMap<V> with(BucketKey key, V value) {
-        return new PersistentMap<>(put(root, key, value));
+        return new PersistentMap<>(put(root, new Node<>(key, value)));
     }
 
     public PersistentMap<V> without(BucketKey key) {
@@ -153,17 +179,17 @@ public final class PersistentMap<V> {
         }
     }
 
-    private static <V> Node<V> put(@Nullable Node<V> node, BucketKey key, V value) {
+    private static <V> Node<V> put(@Nullable Node<V> node, Node<V> leaf) {
         if (node == null) {
-            return new Node<>(key, value, null, 0, null, 0);
+            return leaf;
         }
-        int order = key.compareTo(node.key);
+        int order = node.compareTo(leaf.key, leaf.prefix);
         if (order == 0) {
-            return node.withEntry(key, value);
+            return node.withEntry(leaf);
         }
-        return order < 0
-                ? node.withLeft(put(node.left, key, value)).balanced()
-                : node.withRight(put(node.right, key, value)).balanced();
+        return order > 0
+                ? node.withLeft(put(node.left, leaf)).balanced()
+                : node.withRight(put(node.right, leaf)).balanced();
     }
 
     private static <V> @Nullable Node<V> remove(@Nullable Node<V> node, BucketKey key) {
@@ -183,9 +209,7 @@ public final class PersistentMap<V> {
         while (next.left != null) {
             next = next.left;
         }
-        return node.withEntry(next.key, next.value)
-                .withRight(remove(node.right, next.key))
-                .balanced();
+        return node.withEntry(next).withRight(remove(node.right, next.key)).balanced();
     }
 
     private static int height(@Nullable Node<?> node) {

@@ -12,7 +12,7 @@ import dev.logkv.engine.entry.BucketKey;
 public final class Gap {
 
     /** Approximate heap bytes of a gap and its map entry, without the keys. */
-    private static final int OBJECT_BYTES = 160;
+    private static final int OBJECT_BYTES = 180;
 
     final BucketKey from;
 

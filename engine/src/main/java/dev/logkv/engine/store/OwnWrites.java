@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.JoinedRanges;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.PersistentMap;
@@ -42,6 +43,9 @@ final class OwnWrites {
     private final Set<BucketKey> deletedKeys = new HashSet<>();
     private final JoinedRanges deletedRanges = new JoinedRanges();
 
+    /** Deleted ranges that are added to {@link #deletedRanges} when that is next needed. */
+    private final List<KeySpan> rangesToJoin = new ArrayList<>();
+
     /**
      * The deleted keys and ranges, joined by scans across keys that are dead anyway. Point reads
      * must not use it: an absent key that the transaction did not delete belongs in the read set.
@@ -65,7 +69,7 @@ final class OwnWrites {
         } else {
             BucketKey end = BucketKey.endOfDeletion(bucket, value.clone());
             PersistentMap<Write> left = putsOutside(place, end);
-            deletedRanges.add(place, end);
+            rangesToJoin.add(new KeySpan(place, end));
             rangesToHide.add(Gap.hidden(place, end));
             puts = left;
         }
@@ -88,7 +92,15 @@ final class OwnWrites {
         if (put != null) {
             return put;
         }
-        return deletedKeys.contains(place) || deletedRanges.contains(place) ? DELETED : null;
+        return deletedKeys.contains(place) || deletedRanges().contains(place) ? DELETED : null;
+    }
+
+    private JoinedRanges deletedRanges() {
+        while (!rangesToJoin.isEmpty()) {
+            deletedRanges.add(rangesToJoin.getLast().from(), rangesToJoin.getLast().to());
+            rangesToJoin.removeLast();
+        }
+        return deletedRanges;
     }
 
     PersistentMap<Write> puts() {
@@ -109,7 +121,9 @@ final class OwnWrites {
         WrittenKeys written = new WrittenKeys();
         puts.entries().forEach(put -> written.add(put.key()));
         written.addAll(deletedKeys);
-        deletedRanges.all().forEach(range -> written.addDeleted(range.getKey(), range.getValue()));
+        deletedRanges()
+                .all()
+                .forEach(range -> written.addDeleted(range.getKey(), range.getValue()));
         return written;
     }
 }
