@@ -355,9 +355,10 @@ public interface Bucket {
     }
 
     /**
-     * Returns about how many entries a range has, without reading more than a few thousand keys.
-     * Numbers up to 4,000 are exact. Above that, keys that were overwritten or deleted lately may
-     * still count, some of them several times, until the store has merged them.
+     * Returns about how many entries a range has, after reading a bounded number of keys. Numbers
+     * up to 4,000 are exact, unless the range has a corrupt block, or more than 20,000 deleted or
+     * expired keys that no scan has passed yet. Otherwise, keys that were overwritten or deleted
+     * may still count, some of them several times, until they are compacted.
      */
     default long estimateCount(Range range) {
         throw new UnsupportedOperationException("estimateCount");

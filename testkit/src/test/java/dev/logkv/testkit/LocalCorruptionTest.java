@@ -18,7 +18,9 @@ import dev.logkv.engine.compaction.TreeShape;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -127,6 +129,30 @@ class LocalCorruptionTest {
         }
 
         assertThatThrownBy(() -> count(Range.all())).isInstanceOf(LogKVException.Corruption.class);
+    }
+
+    @Test
+    void estimateCount_overACorruptBlock_estimates() throws IOException {
+        corruptTableOverAllKeys();
+        assertThat(db().estimateCount(Range.all())).isBetween(KEYS / 2L, 2L * KEYS);
+    }
+
+    @Test
+    void reversedScan_manyVersionsOfACorruptKey_returnsItAtMostOnce() throws IOException {
+        fill(1, "old");
+        db().put(key(KEYS - 1), value(MARK));
+        db().compact();
+        corruptMark(".table");
+        List<Snapshot> snapshots = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            db().put(key(KEYS - 1), value("new"));
+            snapshots.add(db().snapshot());
+        }
+        db().flush();
+
+        assertThatThrownBy(() -> count(Range.all().reversed().limit(2)))
+                .isInstanceOf(LogKVException.Corruption.class);
+        snapshots.forEach(Snapshot::close);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -255,6 +256,24 @@ class StoreOrderTest {
             }
         }
         assertThat(db.estimateCount(Range.all())).isEqualTo(100);
+    }
+
+    /** Only a scan finds out that entries have expired. */
+    @Test
+    void estimateCount_manyExpiredKeys_givesUpAndContinuesAtTheNextCall() {
+        db.write(
+                batch ->
+                        IntStream.range(0, 30_000)
+                                .forEach(
+                                        i ->
+                                                batch.put(
+                                                        key(i),
+                                                        key(i),
+                                                        Instant.EPOCH.plusSeconds(1))));
+        db.put(key(30_000), key(0));
+
+        assertThat(db.estimateCount(Range.all())).isGreaterThan(20_000);
+        assertThat(db.estimateCount(Range.all())).isEqualTo(1);
     }
 
     @Test

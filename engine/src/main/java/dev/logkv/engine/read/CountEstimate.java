@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.JoinedRanges;
@@ -20,6 +21,9 @@ final class CountEstimate {
 
     /** Up to this many entries are counted one by one. */
     private static final long READ_MAX = 4_000;
+
+    /** The count gives up after stepping over this many deleted or expired keys. */
+    private static final long DEAD_KEYS_MAX = 20_000;
 
     private final ReadPath readPath;
     private final View view;
@@ -42,10 +46,23 @@ final class CountEstimate {
         if (from.compareTo(to) >= 0) {
             return 0;
         }
-        long counted = counted();
-        if (counted <= READ_MAX) {
-            return counted;
+        long counted = 0;
+        Range first = range.limit(Math.min(range.limit(), READ_MAX + 1));
+        try (StoreCursor cursor = readPath.glance(bucket, first)) {
+            cursor.entries().giveUpAfter(DEAD_KEYS_MAX);
+            while (cursor.next()) {
+                counted++;
+            }
+            if (counted <= READ_MAX && !cursor.entries().hasGivenUp()) {
+                return counted;
+            }
+        } catch (LogKVException.Corruption _) {
+            // The store has recorded it, and an estimate does not need the block.
         }
+        return Math.max(counted, estimate());
+    }
+
+    private long estimate() {
         List<RangeDeletion> deletions = new ArrayList<>();
         double entries = 0;
         for (Memtable memtable : view.memtables) {
@@ -56,7 +73,7 @@ final class CountEstimate {
             entries += uncovered(run.sequenceMax(), deletions, run::estimateLive);
             deletions.addAll(run.rangeDeletions(from, to));
         }
-        return Math.max(counted, Math.round(entries));
+        return Math.round(entries);
     }
 
     /** Returns what an index has in the range, less what newer deletions cover. */
@@ -75,16 +92,5 @@ final class CountEstimate {
             entries -= index.applyAsDouble(hidden.getKey(), hidden.getValue());
         }
         return entries;
-    }
-
-    private long counted() {
-        long count = 0;
-        try (StoreCursor cursor =
-                readPath.glance(bucket, range.limit(Math.min(range.limit(), READ_MAX + 1)))) {
-            while (cursor.next()) {
-                count++;
-            }
-        }
-        return count;
     }
 }

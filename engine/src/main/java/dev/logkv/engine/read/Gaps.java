@@ -39,6 +39,9 @@ public final class Gaps {
 
     /** Adds a gap. Where it overlaps others, the one with the greater sequence number stays. */
     public Gaps with(Gap gap) {
+        if (gap.from.compareTo(gap.to) >= 0) {
+            return this;
+        }
         Gaps result = this;
         BucketKey from = gap.from;
         Gap old = firstFrom(gap.from, false);

@@ -58,6 +58,7 @@ final class LiveEntries {
 
     private boolean isKeyPassed;
     private int retrySteps;
+    private long deadKeysLeft = Long.MAX_VALUE;
 
     /**
      * What a scan reads at.
@@ -123,6 +124,15 @@ final class LiveEntries {
         return current;
     }
 
+    /** Makes {@link #next} return false once the scan has stepped over this many dead keys. */
+    void giveUpAfter(long deadKeys) {
+        deadKeysLeft = deadKeys;
+    }
+
+    boolean hasGivenUp() {
+        return deadKeysLeft < 0;
+    }
+
     boolean next() {
         if (isStarted) {
             passKey();
@@ -137,6 +147,10 @@ final class LiveEntries {
                     hidden.endBefore(current);
                 }
                 return true;
+            }
+            if (hasEntry && --deadKeysLeft < 0) {
+                gaps.endBefore(merge.operation());
+                return false;
             }
         }
         BucketKey end = reversed ? range.first() : range.end();
@@ -226,6 +240,9 @@ final class LiveEntries {
 
     private void seekPastKey() {
         hasEntry = merge.skip(BucketKey.boundBefore(current, !reversed), Long.MAX_VALUE, 0);
+        while (hasEntry && current.isOnKeyOf(merge.operation())) {
+            hasEntry = merge.next(); // a corruption barrier on this key has blocked the seek
+        }
         isKeyPassed = true;
     }
 

@@ -379,8 +379,8 @@ public final class ReadPath {
     }
 
     /**
-     * Returns a cursor over the present entries of a range that its caller closes for certain,
-     * within a few microseconds.
+     * Returns a cursor over the present entries of a range that its caller closes for certain, and
+     * soon.
      */
     public StoreCursor glance(int bucket, Range range) {
         KeyRange keys = KeyRange.of(bucket, range);

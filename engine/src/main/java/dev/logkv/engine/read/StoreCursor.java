@@ -230,6 +230,10 @@ public final class StoreCursor implements Cursor {
         return health.explain(closed ? thrown : values.causeOf(thrown));
     }
 
+    LiveEntries entries() {
+        return entries;
+    }
+
     /** Returns when the entry expires, or {@link Operation#NEVER}. */
     public long expiryMillis() {
         int stamp = guard.beginRead();
