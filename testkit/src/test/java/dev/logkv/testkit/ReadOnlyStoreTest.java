@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,29 @@ class ReadOnlyStoreTest {
             db.close();
         }
         assertThat(LogKV.verify(store).problems()).isEmpty();
+    }
+
+    /** Behind this many tombstones, a count is exact only with a skip hint. */
+    @Test
+    void refresh_afterAFlush_keepsSkipHints() {
+        int deleted = 30_000;
+        Path store = temp.resolve("store");
+        try (LogKV db = LogKV.open(store);
+                Snapshot _ = db.snapshot()) {
+            db.write(batch -> IntStream.range(0, deleted).forEach(i -> batch.delete(key(i))));
+            db.put(key(deleted), key(0));
+            db.compact();
+            try (LogKV reader = LogKV.openReadOnly(store)) {
+                assertThat(reader.estimateCount(Range.all())).isZero();
+                assertThat(reader.first()).isNotNull();
+
+                db.put(key(deleted + 1), key(0));
+                db.flush();
+                reader.refresh();
+
+                assertThat(reader.estimateCount(Range.all())).isEqualTo(2);
+            }
+        }
     }
 
     @Test

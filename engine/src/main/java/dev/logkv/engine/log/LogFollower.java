@@ -200,6 +200,37 @@ public final class LogFollower implements AutoCloseable {
         return lastRecord == 0 || hasLastRecord(needed.getLast());
     }
 
+    /**
+     * Returns whether a log that begins at an anchor follows directly on the last segment, and that
+     * segment still has what was read of it. Reads the whole segment.
+     */
+    public boolean leadsTo(LogAnchor first) throws IOException {
+        Followed last = followed.getLast();
+        MemorySegment bytes = last.segment().bytes();
+        if (isUnbegun
+                || first.number() != last.header().number() + 1
+                || first.previousBytes() > bytes.byteSize()) {
+            return false;
+        }
+        try {
+            RecordScanner again = new RecordScanner(bytes, last.header(), first.previousBytes());
+            return reaches(again, last.scanner().end(), last.scanner().lastChecksum())
+                    && reaches(again, first.previousBytes(), first.previousChecksum());
+        } catch (LogKVException.Corruption | InternalError _) {
+            return false; // the segment is flushed, so its file is no longer needed
+        }
+    }
+
+    private static boolean reaches(RecordScanner scanner, long end, int checksum)
+            throws IOException {
+        while (scanner.end() < end) {
+            if (!scanner.next()) {
+                return false;
+            }
+        }
+        return scanner.end() == end && scanner.lastChecksum() == checksum;
+    }
+
     /** A file that is overwritten in place, as by {@code cp}, keeps its identity. */
     private boolean hasLastRecord(Followed last) throws IOException {
         MemorySegment head = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);

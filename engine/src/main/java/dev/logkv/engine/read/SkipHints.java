@@ -46,6 +46,10 @@ public final class SkipHints {
         return new SkipHints(bytesMax, this, forkBytes, gaps);
     }
 
+    public boolean isEmpty() {
+        return gaps.isEmpty();
+    }
+
     Gaps gaps() {
         return gaps;
     }

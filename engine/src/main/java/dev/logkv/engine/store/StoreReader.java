@@ -43,6 +43,9 @@ final class StoreReader {
 
     private Followed followed;
 
+    /** Kept only while the log is known to continue the history that they describe. */
+    private SkipHints hints;
+
     /** Whether the log has to be read again from where it begins. */
     private boolean isBroken;
 
@@ -53,10 +56,11 @@ final class StoreReader {
         this.parts = parts;
         this.manifest = manifest;
         this.followed = followed;
+        this.hints = parts.state().view().hints();
     }
 
-    /** The log, and the indexes over it. Hints do not carry over to a log that was replaced. */
-    private record Followed(LogFollower log, RecoveredIndexes indexes, SkipHints hints) {
+    /** The log, and the indexes over it. */
+    private record Followed(LogFollower log, RecoveredIndexes indexes) {
 
         static Followed open(
                 Directory directory, Manifest manifest, Environment environment, Options options)
@@ -74,8 +78,7 @@ final class StoreReader {
                                 manifest.version().log(),
                                 environment.clock().millis(),
                                 indexes),
-                        indexes,
-                        new SkipHints(options.memoryBudget()));
+                        indexes);
             } catch (Throwable failure) {
                 indexes.close();
                 throw failure;
@@ -224,6 +227,9 @@ final class StoreReader {
         }
         if (isBroken) {
             Followed before = followed;
+            if (hints.isEmpty() || !before.log().leadsTo(manifest.version().log())) {
+                hints = new SkipHints(parts.options().memoryBudget());
+            }
             followed =
                     Followed.open(
                             parts.directory(), manifest, parts.environment(), parts.options());
@@ -247,7 +253,7 @@ final class StoreReader {
                             parts.reclaimer(),
                             followed.indexes().memtables(),
                             followed.log().segments().reversed().toArray(Segment[]::new),
-                            followed.hints());
+                            hints);
         }
     }
 
