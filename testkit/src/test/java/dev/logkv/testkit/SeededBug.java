@@ -1,7 +1,9 @@
 package dev.logkv.testkit;
 
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * A known mistake, as a change of one source file of the engine, and the suites that have to notice
@@ -15,29 +17,44 @@ import java.util.stream.Collectors;
  */
 record SeededBug(String name, String source, String correct, String wrong, List<String> caughtBy) {
 
+    /** A comment (group 1), a string or character literal, a word, or any other character. */
+    private static final Pattern TOKEN =
+            Pattern.compile(
+                    "(//[^\\n]*|/\\*.*?\\*/)|\"(?:\\\\.|[^\"\\\\])*+\"|'(?:\\\\.|[^'\\\\])++'|\\w+|\\S",
+                    Pattern.DOTALL);
+
     static SeededBug of(
             String name, String source, String correct, String wrong, String... caughtBy) {
         return new SeededBug(name, source, correct, wrong, List.of(caughtBy));
     }
 
     /**
-     * Puts the mistake into the source. How lines are indented does not matter.
+     * Returns the source with the bug in it. Only code tokens are compared, so comments and layout
+     * do not matter.
      *
-     * @throws IllegalStateException if the place is not there, or there are several
+     * @throws IllegalStateException unless the source has exactly one match
      */
     String in(String text) {
-        String lines = withoutIndent(text);
-        String place = withoutIndent(correct);
-        int at = lines.indexOf(place);
-        if (at < 0 || lines.indexOf(place, at + 1) >= 0) {
+        List<MatchResult> tokens = tokens(text);
+        List<String> code = texts(tokens);
+        List<String> place = texts(tokens(correct));
+        int at = Collections.indexOfSubList(code, place);
+        if (at < 0 || Collections.lastIndexOfSubList(code, place) != at) {
             throw new IllegalStateException(
-                    "the seeded bug '%s' does not fit %s any more: it has to say exactly once: %s"
+                    "the seeded bug '%s' must match %s exactly once: %s"
                             .formatted(name, source, correct));
         }
-        return lines.substring(0, at) + wrong + lines.substring(at + place.length());
+        return text.substring(0, tokens.get(at).start())
+                + wrong
+                + "\n"
+                + text.substring(tokens.get(at + place.size() - 1).end());
     }
 
-    private static String withoutIndent(String text) {
-        return text.lines().map(String::strip).collect(Collectors.joining("\n"));
+    private static List<MatchResult> tokens(String text) {
+        return TOKEN.matcher(text).results().filter(token -> token.group(1) == null).toList();
+    }
+
+    private static List<String> texts(List<MatchResult> tokens) {
+        return tokens.stream().map(MatchResult::group).toList();
     }
 }

@@ -394,7 +394,7 @@ final class SeededBugs {
                 SeededBug.of(
                         "a segment is not forced before tables point to it",
                         "tree/FlushTask.java",
-                        "writePath.forceSealed(segment); // before a table points to it",
+                        "writePath.forceSealed(segment);",
                         "writePath.hashCode();",
                         "crash large values",
                         "faults large values"),
@@ -546,7 +546,7 @@ final class SeededBugs {
                 SeededBug.of(
                         "a backup is there before the names of the files that it needs",
                         "backup/BackupWriter.java",
-                        "repository.sync(); // the names of all files that it needs",
+                        "repository.sync();",
                         "",
                         "backups made"),
                 SeededBug.of(
