@@ -40,9 +40,9 @@
         <module>testkit</module>
         <module>lz4</module>
         <module>cli</module>
-        <module>kafka-streams</module>
-        <module>jcache</module>
-        <module>micrometer</module>
+        <module>integrations/kafka-streams</module>
+        <module>integrations/jcache</module>
+        <module>integrations/micrometer</module>
         <module>benchmarks</module>
     </modules>
 
