@@ -1,7 +1,7 @@
 package dev.logkv;
 
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,7 +176,7 @@ public final class Backup {
      *     is known to have been in use since
      */
     public Restored restore(Path target) {
-        return repository.restore(target, new Moment.Newest(), listener);
+        return repository.restore(target, new RestorePoint.Newest(), listener);
     }
 
     /**
@@ -186,7 +186,7 @@ public final class Backup {
      * @param number of the backup
      */
     public Restored restore(Path target, long number) {
-        return repository.restore(target, new Moment.OfBackup(number), listener);
+        return repository.restore(target, new RestorePoint.OfBackup(number), listener);
     }
 
     /**
@@ -198,7 +198,8 @@ public final class Backup {
      *     says what can be restored instead
      */
     public Restored restoreUntil(Path target, Instant time) {
-        return repository.restore(target, new Moment.AtTime(time.toEpochMilli()), line, listener);
+        return repository.restore(
+                target, new RestorePoint.AtTime(time.toEpochMilli()), line, listener);
     }
 
     /**
@@ -208,7 +209,7 @@ public final class Backup {
      * @param sequence as {@link Stats#sequence} returns it
      */
     public Restored restoreUntil(Path target, long sequence) {
-        return repository.restore(target, new Moment.AtSequence(sequence), line, listener);
+        return repository.restore(target, new RestorePoint.AtSequence(sequence), line, listener);
     }
 
     /**

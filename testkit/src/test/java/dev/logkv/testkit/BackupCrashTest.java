@@ -8,7 +8,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -88,7 +88,7 @@ class BackupCrashTest {
         return verified.sound().size();
     }
 
-    private void assertRestores(SimulatedFileSystem left, Moment moment, long sequence) {
+    private void assertRestores(SimulatedFileSystem left, RestorePoint moment, long sequence) {
         home.backups(left).restore(RESTORED, moment, ProgressListener.NONE);
         home.checkRestored(left, sequence);
     }
@@ -98,7 +98,7 @@ class BackupCrashTest {
         Backup.Created made = home.backups(left).create(SimulatedStore.PATH, ProgressListener.NONE);
         assertThat(made.sequence()).isBetween(last, last + 1); // a write may be under way
         assertSound(left);
-        assertRestores(left, new Moment.Newest(), made.sequence());
+        assertRestores(left, new RestorePoint.Newest(), made.sequence());
     }
 
     @Test
@@ -142,7 +142,7 @@ class BackupCrashTest {
                     assertThat(assertSound(left)).isBetween(1, 2);
                     home.backups(left).prune(1);
                     assertThat(assertSound(left)).isEqualTo(1);
-                    assertRestores(left, new Moment.Newest(), last);
+                    assertRestores(left, new RestorePoint.Newest(), last);
                 });
         home.close();
     }
@@ -152,11 +152,17 @@ class BackupCrashTest {
         prepare();
         home.create();
         atEveryCrash(
-                () -> home.backups().restore(RESTORED, new Moment.Newest(), ProgressListener.NONE),
+                () ->
+                        home.backups()
+                                .restore(
+                                        RESTORED, new RestorePoint.Newest(), ProgressListener.NONE),
                 left -> {
                     try {
                         home.backups(left)
-                                .restore(RESTORED, new Moment.OfBackup(1), ProgressListener.NONE);
+                                .restore(
+                                        RESTORED,
+                                        new RestorePoint.OfBackup(1),
+                                        ProgressListener.NONE);
                         home.checkRestored(left, before);
                     } catch (IllegalArgumentException e) {
                         assertThat(e).hasMessageContaining("is not empty");
@@ -212,11 +218,12 @@ class BackupCrashTest {
         prepare();
         home.create();
         atEveryFault(
-                backups -> backups.restore(RESTORED, new Moment.Newest(), ProgressListener.NONE),
+                backups ->
+                        backups.restore(RESTORED, new RestorePoint.Newest(), ProgressListener.NONE),
                 (left, failed) -> {
                     if (failed) {
                         assertThat(left.isDirectory(RESTORED)).isFalse();
-                        assertRestores(left, new Moment.Newest(), last);
+                        assertRestores(left, new RestorePoint.Newest(), last);
                     } else {
                         home.checkRestored(left, last);
                     }

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LostFeeds;
@@ -196,7 +196,7 @@ class BackupFollowTest {
                     }
                     return round < 1;
                 });
-        site.backups.restore(RESTORED, new Moment.OfBackup(1), NONE);
+        site.backups.restore(RESTORED, new RestorePoint.OfBackup(1), NONE);
         SimulatedAdmin.of(site.fs).repair(STORE, COPY, NONE);
         for (Path path : List.of(RESTORED, COPY)) {
             try (Directory directory = site.fs.openDirectory(path)) {

@@ -6,7 +6,7 @@ import dev.logkv.Backup;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
@@ -128,11 +128,11 @@ final class BackupHome {
     }
 
     /** Restores a moment, compares the store with the history, and deletes it. */
-    Backup.Restored check(Moment moment) throws IOException {
+    Backup.Restored check(RestorePoint moment) throws IOException {
         return check(fs, moment);
     }
 
-    Backup.Restored check(SimulatedFileSystem other, Moment moment) throws IOException {
+    Backup.Restored check(SimulatedFileSystem other, RestorePoint moment) throws IOException {
         Backup.Restored restored = backups(other).restore(RESTORED, moment, ProgressListener.NONE);
         checkRestored(other, restored.sequence());
         delete(other, RESTORED);

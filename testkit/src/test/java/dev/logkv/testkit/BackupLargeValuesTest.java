@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
@@ -77,7 +77,7 @@ class BackupLargeValuesTest {
         backups(fs).create(SimulatedStore.PATH, ProgressListener.NONE);
         store.db().close();
         for (byte line = 1; line <= 3; line++) {
-            backups(fs).restore(COPY, new Moment.OfBackup(1), ProgressListener.NONE);
+            backups(fs).restore(COPY, new RestorePoint.OfBackup(1), ProgressListener.NONE);
             writeLine(COPY, line);
             BackupHome.delete(fs, COPY);
         }
@@ -86,7 +86,8 @@ class BackupLargeValuesTest {
 
     private void checkLines() throws IOException {
         for (byte line = 1; line <= 3; line++) {
-            backups(fs).restore(RESTORED, new Moment.OfBackup(1 + line), ProgressListener.NONE);
+            backups(fs)
+                    .restore(RESTORED, new RestorePoint.OfBackup(1 + line), ProgressListener.NONE);
             SimulatedStore restored = open(RESTORED, SEGMENT_BYTES);
             assertThat(restored.db().get(key(VALUES / 2))).isEqualTo(value(line));
             restored.db().close();

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ class BackupLinesTest {
         put(store, "new");
         var expected = StoreReader.read(store.db(), home.history.keys());
         assertThat(expected.get("")).hasSizeGreaterThan(1);
-        Moment wanted = new Moment.AtSequence(store.db().stats().sequence());
+        RestorePoint wanted = new RestorePoint.AtSequence(store.db().stats().sequence());
         put(store, "newer");
         store.db().flush();
         put(store, "newest");
@@ -95,11 +95,11 @@ class BackupLinesTest {
         DamagedStore.write(fs, BACKUPS, files);
 
         assertThat(home.backups().prune(1).backups()).isOne();
-        home.check(new Moment.OfBackup(2));
+        home.check(new RestorePoint.OfBackup(2));
         write(home, 10);
         home.create();
         assertThat(home.backups().prune(1).backups()).isEqualTo(2);
-        home.check(new Moment.Newest());
+        home.check(new RestorePoint.Newest());
         assertThat(home.backups().verify(ProgressListener.NONE).isSound()).isTrue();
         home.close();
     }
@@ -109,7 +109,7 @@ class BackupLinesTest {
     void create_whileABackupCannotBeRead_leavesWhatThatOneNeeds() throws IOException {
         write(home, 3);
         long first = home.create().sequence();
-        home.backups().restore(COPY, new Moment.Newest(), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
         write(home, 3);
         home.create();
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
@@ -122,10 +122,10 @@ class BackupLinesTest {
         BackupHome copy = new BackupHome(fs, COPY, history, home.clock, 9);
         write(copy, 3);
         copy.create();
-        copy.check(new Moment.Newest());
+        copy.check(new RestorePoint.Newest());
 
         replace(name, whole);
-        home.check(new Moment.OfBackup(2));
+        home.check(new RestorePoint.OfBackup(2));
         copy.driver.close();
         home.close();
     }
@@ -155,7 +155,7 @@ class BackupLinesTest {
             assertThat(home.backups().prune(keep).bytes()).isPositive();
         }
         fs.limit(Long.MAX_VALUE);
-        home.check(new Moment.Newest());
+        home.check(new RestorePoint.Newest());
         home.close();
     }
 
@@ -179,7 +179,7 @@ class BackupLinesTest {
         assertThat(span.firstSequence()).isZero();
         for (long sequence = 0; sequence <= span.lastSequence(); sequence++) {
             if (home.history.pointOf(sequence) >= 0) {
-                assertThat(home.check(new Moment.AtSequence(sequence)).sequence())
+                assertThat(home.check(new RestorePoint.AtSequence(sequence)).sequence())
                         .isEqualTo(sequence);
             }
         }
@@ -194,7 +194,7 @@ class BackupLinesTest {
         home.driver.perform(new StoreAction.Flush());
         write(home, 3);
         long first = home.create().sequence();
-        home.backups().restore(COPY, new Moment.Newest(), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
         write(home, 30);
         home.driver.perform(new StoreAction.Flush());
         write(home, 3);
@@ -209,9 +209,9 @@ class BackupLinesTest {
         home.adopt();
 
         assertThat(home.backups().verify(ProgressListener.NONE).problems()).isEmpty();
-        home.check(new Moment.OfBackup(2));
-        copy.check(new Moment.OfBackup(3));
-        home.check(new Moment.OfBackup(4));
+        home.check(new RestorePoint.OfBackup(2));
+        copy.check(new RestorePoint.OfBackup(3));
+        home.check(new RestorePoint.OfBackup(4));
         copy.driver.close();
         home.close();
     }
@@ -234,7 +234,7 @@ class BackupLinesTest {
                 .as("it keeps its log for nobody")
                 .isNotEmpty()
                 .noneMatch(name -> name.endsWith(".hold"));
-        home.check(new Moment.Newest());
+        home.check(new RestorePoint.Newest());
         fs.assertNothingLeaked();
     }
 
@@ -267,7 +267,8 @@ class BackupLinesTest {
         long wanted = loadIntoCopy(begin, "first");
         loadIntoCopy(begin, "second");
 
-        home.backups().restore(RESTORED, new Moment.AtSequence(wanted), 2, ProgressListener.NONE);
+        home.backups()
+                .restore(RESTORED, new RestorePoint.AtSequence(wanted), 2, ProgressListener.NONE);
         SimulatedStore restored = open(RESTORED);
         assertThat(restored.db().get(bytes("b"))).isEqualTo(bytes("first"));
         assertThat(restored.db().get(bytes("after"))).isEqualTo(bytes("1"));
@@ -277,7 +278,7 @@ class BackupLinesTest {
 
     /** Restores a backup, loads something, and makes a backup; returns its last operation. */
     private long loadIntoCopy(long backup, String value) throws IOException {
-        home.backups().restore(COPY, new Moment.OfBackup(backup), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.OfBackup(backup), ProgressListener.NONE);
         SimulatedStore copy = open(COPY);
         copy.db().load(load -> load.put(bytes("b"), bytes(value)));
         copy.clock().advance(1_000);
@@ -314,8 +315,8 @@ class BackupLinesTest {
                         },
                         ProgressListener.NONE);
 
-        home.check(new Moment.AtTime(written[0] - 1));
-        assertThatThrownBy(() -> home.check(new Moment.AtTime(written[0])))
+        home.check(new RestorePoint.AtTime(written[0] - 1));
+        assertThatThrownBy(() -> home.check(new RestorePoint.AtTime(written[0])))
                 .isInstanceOf(IllegalArgumentException.class);
         home.close();
     }
@@ -347,8 +348,8 @@ class BackupLinesTest {
         assertThat(home.backups().list().backups())
                 .extracting(Backup.Entry::line)
                 .containsExactly(1, 1, 2);
-        assertThat(restored.check(new Moment.Newest()).sequence()).isGreaterThan(wanted + 15);
-        home.check(new Moment.OfBackup(2));
+        assertThat(restored.check(new RestorePoint.Newest()).sequence()).isGreaterThan(wanted + 15);
+        home.check(new RestorePoint.OfBackup(2));
         restored.driver.close();
         fs.assertNothingLeaked();
     }
@@ -403,7 +404,8 @@ class BackupLinesTest {
     private BackupHome restoreInPlace(long sequence) {
         home.driver.close();
         deleteFiles();
-        home.backups().restore(home.path, new Moment.AtSequence(sequence), ProgressListener.NONE);
+        home.backups()
+                .restore(home.path, new RestorePoint.AtSequence(sequence), ProgressListener.NONE);
         History history = home.history.upTo(home.history.pointOf(sequence));
         return new BackupHome(fs, home.path, history, home.clock, 9);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,11 +69,11 @@ class BackupMomentsTest {
         for (int i = 0; i < MOMENTS; i++) {
             if (i % 2 == 0) {
                 long sequence = random.nextLong(span.lastSequence() + 1);
-                assertThat(home.check(new Moment.AtSequence(sequence)).sequence())
+                assertThat(home.check(new RestorePoint.AtSequence(sequence)).sequence())
                         .isEqualTo(lastWhole(home, sequence));
             } else {
                 long millis = random.nextLong(span.first().toEpochMilli(), home.clock.millis() + 1);
-                assertThat(home.check(new Moment.AtTime(millis)).sequence())
+                assertThat(home.check(new RestorePoint.AtTime(millis)).sequence())
                         .isEqualTo(sequences.floorEntry(millis).getValue());
             }
         }

@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
@@ -40,11 +40,11 @@ class BackupOfLoadsTest {
 
         for (long sequence = 0; sequence <= wanted; sequence++) {
             if (home.history.pointOf(sequence) >= 0) {
-                assertThat(home.check(new Moment.AtSequence(sequence)).sequence())
+                assertThat(home.check(new RestorePoint.AtSequence(sequence)).sequence())
                         .isEqualTo(sequence);
             }
         }
-        assertThat(home.check(new Moment.AtTime(time)).sequence()).isEqualTo(wanted);
+        assertThat(home.check(new RestorePoint.AtTime(time)).sequence()).isEqualTo(wanted);
         home.close();
     }
 

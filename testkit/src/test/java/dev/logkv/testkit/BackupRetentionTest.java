@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import java.io.IOException;
@@ -47,7 +47,7 @@ class BackupRetentionTest {
         begin();
         switch (way) {
             case "files" -> site.copy(STORE, COPY);
-            case "restore" -> site.backups.restore(COPY, new Moment.Newest(), NONE);
+            case "restore" -> site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
             case "repair" -> SimulatedAdmin.of(site.fs).repair(STORE, COPY, NONE);
             default -> {
                 try (LogKV store = site.open(STORE)) {
@@ -164,7 +164,7 @@ class BackupRetentionTest {
     void restore_thatWouldReturnACopy_isRefusedUntilItAdopts(boolean isRestored) {
         begin();
         if (isRestored) {
-            site.backups.restore(COPY, new Moment.Newest(), NONE);
+            site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
         } else {
             site.copy(STORE, COPY);
         }
@@ -175,15 +175,18 @@ class BackupRetentionTest {
         long after = site.put(STORE, "staging");
         on("staging", -1).create(STORE, NONE);
 
-        for (Moment moment :
-                List.of(new Moment.Newest(), new Moment.AtTime(after), new Moment.AtSequence(2))) {
+        for (RestorePoint moment :
+                List.of(
+                        new RestorePoint.Newest(),
+                        new RestorePoint.AtTime(after),
+                        new RestorePoint.AtSequence(2))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> site.text(moment, BackupRepository.ANY_LINE))
                     .withMessageContainingAll("is ambiguous", "staging:", "--adopt");
         }
         assertThat(site.textOf(3)).isEqualTo("staging");
-        assertThat(site.text(new Moment.AtTime(after), 2)).isEqualTo("staging");
-        assertThat(site.text(new Moment.AtTime(before), 1)).isEqualTo("still in use");
+        assertThat(site.text(new RestorePoint.AtTime(after), 2)).isEqualTo("staging");
+        assertThat(site.text(new RestorePoint.AtTime(before), 1)).isEqualTo("still in use");
         on("staging", -1).adopting().create(STORE, NONE);
         assertThat(site.newestText()).isEqualTo("staging");
     }
@@ -191,7 +194,7 @@ class BackupRetentionTest {
     @Test
     void restore_ofARestoredStore_isRefusedOnceItsOriginalIsWrittenAgain() {
         begin();
-        site.backups.restore(COPY, new Moment.Newest(), NONE);
+        site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
         site.put(COPY, "successor");
         site.create(COPY);
         assertThat(site.newestText()).isEqualTo("successor");
@@ -271,7 +274,8 @@ class BackupRetentionTest {
                 .extracting(Backup.Entry::line)
                 .containsExactly(1, 1, 2);
         assertThat(site.textAt(before)).isEqualTo("before");
-        assertThatThrownBy(() -> site.text(new Moment.AtSequence(2), BackupRepository.ANY_LINE))
+        assertThatThrownBy(
+                        () -> site.text(new RestorePoint.AtSequence(2), BackupRepository.ANY_LINE))
                 .hasMessageContainingAll("occurs in line 1", "--line");
         assertThat(site.backups.prune(1).backups()).isEqualTo(2);
         assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsExactly(2);
@@ -319,7 +323,7 @@ class BackupRetentionTest {
         Set<Backup.Pruned> results = new HashSet<>();
         site.backups.restore(
                 RESTORED,
-                new Moment.OfBackup(1),
+                new RestorePoint.OfBackup(1),
                 (done, total) -> {
                     if (results.isEmpty()) {
                         results.add(site.backups.prune(1));
@@ -342,7 +346,10 @@ class BackupRetentionTest {
                                     ? withoutLocks(directory)
                                     : result;
                         });
-        assertThat(site.backups(media).restore(RESTORED, new Moment.Newest(), NONE).sequence())
+        assertThat(
+                        site.backups(media)
+                                .restore(RESTORED, new RestorePoint.Newest(), NONE)
+                                .sequence())
                 .isOne();
     }
 

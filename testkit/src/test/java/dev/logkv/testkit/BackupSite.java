@@ -8,7 +8,7 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,18 +80,18 @@ final class BackupSite {
     }
 
     String textAt(long millis) {
-        return text(new Moment.AtTime(millis), BackupRepository.ANY_LINE);
+        return text(new RestorePoint.AtTime(millis), BackupRepository.ANY_LINE);
     }
 
     String newestText() {
-        return text(new Moment.Newest(), BackupRepository.ANY_LINE);
+        return text(new RestorePoint.Newest(), BackupRepository.ANY_LINE);
     }
 
     String textOf(long backup) {
-        return text(new Moment.OfBackup(backup), BackupRepository.ANY_LINE);
+        return text(new RestorePoint.OfBackup(backup), BackupRepository.ANY_LINE);
     }
 
-    String text(Moment moment, int line) {
+    String text(RestorePoint moment, int line) {
         backups.restore(RESTORED, moment, line, NONE);
         try (LogKV store = open(RESTORED)) {
             return new String(requireNonNull(store.get(KEY)), StandardCharsets.UTF_8);

@@ -10,7 +10,7 @@ import dev.logkv.Backup;
 import dev.logkv.Durability;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.table.TableFiles;
@@ -57,7 +57,7 @@ class BackupTest {
         long regretted = home.create().sequence();
         long wanted = home.history.sequence(27);
         home.driver.close();
-        home.backups().restore(COPY, new Moment.AtSequence(wanted), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.AtSequence(wanted), ProgressListener.NONE);
 
         BackupHome again = new BackupHome(fs, COPY, home.history.upTo(27), home.clock, 9);
         long back = home.clock.millis();
@@ -69,12 +69,13 @@ class BackupTest {
         Backup.Listing listing = again.backups().list();
         assertThat(listing.backups()).extracting(Backup.Entry::line).containsExactly(1, 1, 1, 2);
         assertThat(listing.spans()).extracting(Backup.Span::line).containsExactly(2, 1);
-        assertThat(again.check(new Moment.Newest()).sequence()).isEqualTo(last);
-        assertThat(again.check(new Moment.AtTime(back)).sequence()).isEqualTo(wanted);
+        assertThat(again.check(new RestorePoint.Newest()).sequence()).isEqualTo(last);
+        assertThat(again.check(new RestorePoint.AtTime(back)).sequence()).isEqualTo(wanted);
         for (long sequence = 1; sequence <= last; sequence++) {
-            assertThat(again.check(new Moment.AtSequence(sequence)).sequence()).isEqualTo(sequence);
+            assertThat(again.check(new RestorePoint.AtSequence(sequence)).sequence())
+                    .isEqualTo(sequence);
         }
-        assertThat(home.check(new Moment.OfBackup(3)).sequence()).isEqualTo(regretted);
+        assertThat(home.check(new RestorePoint.OfBackup(3)).sequence()).isEqualTo(regretted);
         home.driver.open();
         again.driver.close();
         home.close();
@@ -104,7 +105,7 @@ class BackupTest {
             copy.adopt();
         }
         for (int number = 1; number < 14; number++) {
-            (number % 2 == 0 ? home : copy).check(new Moment.OfBackup(number));
+            (number % 2 == 0 ? home : copy).check(new RestorePoint.OfBackup(number));
         }
         assertThat(home.backups().verify(ProgressListener.NONE).isSound()).isTrue();
         copy.driver.close();
@@ -116,7 +117,7 @@ class BackupTest {
     void create_ofACopy_leavesTheSegmentThatTheOriginalHasJustBegun() throws IOException {
         write(home, 3);
         long first = home.create().sequence();
-        home.backups().restore(COPY, new Moment.Newest(), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
         BackupHome copy =
                 new BackupHome(
                         fs, COPY, home.history.upTo(home.history.pointOf(first)), home.clock, 9);
@@ -128,8 +129,8 @@ class BackupTest {
         write(copy, 1);
         copy.adopt();
 
-        assertThat(home.check(new Moment.OfBackup(2)).sequence()).isEqualTo(last);
-        copy.check(new Moment.OfBackup(3));
+        assertThat(home.check(new RestorePoint.OfBackup(2)).sequence()).isEqualTo(last);
+        copy.check(new RestorePoint.OfBackup(3));
         copy.driver.close();
         home.close();
     }
@@ -183,13 +184,13 @@ class BackupTest {
             }
             for (long number = 1; number <= 2; number++) {
                 if (verified.sound().contains(number)) {
-                    home.check(other, new Moment.OfBackup(number));
+                    home.check(other, new RestorePoint.OfBackup(number));
                 } else {
-                    assertRefused(other, new Moment.OfBackup(number), damaged, isGone);
+                    assertRefused(other, new RestorePoint.OfBackup(number), damaged, isGone);
                 }
             }
             if (verified.isSound() && !isGone) {
-                assertThat(home.check(other, new Moment.Newest()).sequence()).isEqualTo(last);
+                assertThat(home.check(other, new RestorePoint.Newest()).sequence()).isEqualTo(last);
             }
             DamagedStore.assertSame(files, DamagedStore.filesOf(other, BACKUPS));
             other.assertNothingLeaked();
@@ -197,7 +198,7 @@ class BackupTest {
     }
 
     private void assertRefused(
-            SimulatedFileSystem other, Moment moment, String damaged, boolean isGone) {
+            SimulatedFileSystem other, RestorePoint moment, String damaged, boolean isGone) {
         assertThatThrownBy(
                         () -> home.backups(other).restore(RESTORED, moment, ProgressListener.NONE))
                 .isInstanceOf(
@@ -231,7 +232,7 @@ class BackupTest {
         SortedMap<String, byte[]> after = DamagedStore.filesOf(fs, BACKUPS);
         assertThat(after).containsAllEntriesOf(before);
         assertThat(after.keySet()).noneMatch(name -> name.endsWith(".tmp"));
-        home.check(new Moment.Newest());
+        home.check(new RestorePoint.Newest());
         fs.assertNothingLeaked();
     }
 
@@ -263,7 +264,7 @@ class BackupTest {
         assertThatThrownBy(home::create).isInstanceOf(LogKVException.Io.class);
 
         assertThat(DamagedStore.filesOf(fs, BACKUPS).keySet()).isEqualTo(before.keySet());
-        assertThat(home.check(new Moment.OfBackup(1)).sequence()).isEqualTo(first);
+        assertThat(home.check(new RestorePoint.OfBackup(1)).sequence()).isEqualTo(first);
         home.close();
     }
 
@@ -281,7 +282,7 @@ class BackupTest {
         home.create();
 
         assertThat(home.backups().list().spans()).hasSize(1);
-        assertThat(home.check(new Moment.OfBackup(1)).sequence()).isEqualTo(first);
+        assertThat(home.check(new RestorePoint.OfBackup(1)).sequence()).isEqualTo(first);
         home.close();
     }
 
@@ -299,14 +300,14 @@ class BackupTest {
         List<Backup.Span> spans = home.backups().list().spans();
         assertThat(spans).hasSize(2);
         long after = spans.getFirst().firstSequence();
-        assertThatThrownBy(() -> home.check(new Moment.AtSequence(before + 5)))
+        assertThatThrownBy(() -> home.check(new RestorePoint.AtSequence(before + 5)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(
                         "before it is %s, sequence number %s", spans.get(1).last(), before)
                 .hasMessageContaining(
                         "after it is %s, sequence number %s", spans.get(0).first(), after);
-        home.check(new Moment.AtSequence(before));
-        home.check(new Moment.AtSequence(after));
+        home.check(new RestorePoint.AtSequence(before));
+        home.check(new RestorePoint.AtSequence(after));
         home.close();
     }
 
@@ -342,7 +343,7 @@ class BackupTest {
         assertThat(home.backups().verify(ProgressListener.NONE).sound()).containsExactly(1L, 2L);
         write(home, 5);
         long last = home.create().sequence();
-        assertThat(home.check(new Moment.Newest()).sequence()).isEqualTo(last);
+        assertThat(home.check(new RestorePoint.Newest()).sequence()).isEqualTo(last);
         home.close();
     }
 
@@ -355,13 +356,13 @@ class BackupTest {
         long later = home.create().sequence();
         long early = home.history.sequence(12);
         home.driver.close();
-        home.backups().restore(COPY, new Moment.AtSequence(early), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.AtSequence(early), ProgressListener.NONE);
         BackupHome again = new BackupHome(fs, COPY, home.history.upTo(12), home.clock, 9);
         write(again, 2);
         again.create();
         home.driver.open();
 
-        Moment wanted = new Moment.AtSequence(later);
+        RestorePoint wanted = new RestorePoint.AtSequence(later);
         Path path = BackupHome.RESTORED;
         assertThatThrownBy(() -> home.backups().restore(path, wanted, 2, ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -385,7 +386,7 @@ class BackupTest {
         home.driver.perform(StoreAction.write(Change.put("k", "v"), Durability.BUFFERED));
         long last = home.create().sequence();
         home.driver.close();
-        home.backups().restore(COPY, new Moment.Newest(), ProgressListener.NONE);
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
         BackupHome again =
                 new BackupHome(
                         fs, COPY, home.history.upTo(home.history.pointOf(last)), home.clock, 9);
@@ -395,7 +396,7 @@ class BackupTest {
 
         long wanted = home.history.sequence(12);
         Path path = BackupHome.RESTORED;
-        home.backups().restore(path, new Moment.AtSequence(wanted), 1, ProgressListener.NONE);
+        home.backups().restore(path, new RestorePoint.AtSequence(wanted), 1, ProgressListener.NONE);
         home.checkRestored(fs, wanted);
         BackupHome.delete(fs, path);
         again.driver.close();

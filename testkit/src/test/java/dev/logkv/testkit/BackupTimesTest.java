@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +128,7 @@ class BackupTimesTest {
         long lost = site.put(STORE, "in no backup");
         if (isByRestore) {
             site.delete(STORE);
-            site.backups.restore(STORE, new Moment.AtTime(first), NONE);
+            site.backups.restore(STORE, new RestorePoint.AtTime(first), NONE);
         } else {
             site.copy(COPY, STORE);
         }
@@ -146,7 +146,7 @@ class BackupTimesTest {
     @Test
     void restore_ofATimeWithTwoLinesInUse_needsTheLine() {
         long before = begin();
-        site.backups.restore(COPY, new Moment.Newest(), NONE);
+        site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
         site.put(COPY, "copy");
         site.create(COPY);
         long both = site.put(STORE, "original");
@@ -154,9 +154,9 @@ class BackupTimesTest {
         site.create(COPY);
 
         assertRefused(both, "line 1 and line 2");
-        assertThat(site.text(new Moment.AtTime(both), 1)).isEqualTo("original");
-        assertThat(site.text(new Moment.AtTime(both), 2)).isEqualTo("copy");
-        assertThatThrownBy(() -> site.text(new Moment.AtTime(before), 2))
+        assertThat(site.text(new RestorePoint.AtTime(both), 1)).isEqualTo("original");
+        assertThat(site.text(new RestorePoint.AtTime(both), 2)).isEqualTo("copy");
+        assertThatThrownBy(() -> site.text(new RestorePoint.AtTime(before), 2))
                 .hasMessageContaining("did not exist");
     }
 

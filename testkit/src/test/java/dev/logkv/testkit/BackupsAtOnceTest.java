@@ -9,7 +9,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -67,7 +67,7 @@ class BackupsAtOnceTest {
                     .isSorted();
             home.backups().prune(2);
         }
-        home.check(new Moment.Newest());
+        home.check(new RestorePoint.Newest());
         home.close();
     }
 
@@ -107,7 +107,7 @@ class BackupsAtOnceTest {
         write(3);
         long first = home.create().sequence();
         Path copied = Path.of("/copy");
-        Moment earlier = new Moment.AtSequence(first - 2);
+        RestorePoint earlier = new RestorePoint.AtSequence(first - 2);
         home.backups().restore(copied, earlier, ProgressListener.NONE);
         History history = home.history.upTo(home.history.pointOf(first - 2));
         BackupHome copy = new BackupHome(fs, copied, history, home.clock, 9);
@@ -132,7 +132,10 @@ class BackupsAtOnceTest {
             try {
                 Backup.Restored restored =
                         interrupted(other)
-                                .restore(RESTORED, new Moment.OfBackup(1), ProgressListener.NONE);
+                                .restore(
+                                        RESTORED,
+                                        new RestorePoint.OfBackup(1),
+                                        ProgressListener.NONE);
                 assertThat(restored.sequence()).isEqualTo(first);
                 home.checkRestored(fs, first);
                 BackupHome.delete(fs, RESTORED);

@@ -185,7 +185,7 @@ final class SeededBugs {
                         "crash rolls"),
                 SeededBug.of(
                         "what lies behind a torn record is not filled with zeros",
-                        "log/LogMending.java",
+                        "log/TornTailRepair.java",
                         "if (!last.scanner().isZeroToLimit()) {",
                         "if (last.scanner().end() < 0) {",
                         "crash puts over pages"),
@@ -197,19 +197,19 @@ final class SeededBugs {
                         "damage of the log"),
                 SeededBug.of(
                         "segments behind a cut stay",
-                        "log/LogMending.java",
+                        "log/TornTailRepair.java",
                         "if (image.number() > last.number()) {",
                         "if (image.number() < 0) {",
                         "crash rolls"),
                 SeededBug.of(
                         "what recovery has read is not made durable",
-                        "log/LogMending.java",
+                        "log/TornTailRepair.java",
                         "makeDurable(scanned, inspection.durablePosition());",
                         "",
                         "crash rolls"),
                 SeededBug.of(
                         "recovery forces what it has read, but does not write it again",
-                        "log/LogMending.java",
+                        "log/TornTailRepair.java",
                         "image.writeAgain(from, piece);",
                         "",
                         "faults puts, durable"));
@@ -464,7 +464,7 @@ final class SeededBugs {
                         "transactions"),
                 SeededBug.of(
                         "tables are not asked for what has changed",
-                        "read/Changes.java",
+                        "read/ConflictChecker.java",
                         "|| inTables(view, reads, since)",
                         "",
                         "transactions"),
@@ -553,9 +553,9 @@ final class SeededBugs {
                         "what a segment of the log has grown by in a backup is not forced",
                         "backup/LogIntake.java",
                         """
-                        passage.copy(segment, from, bytes, file, checksum);
+                        copier.copy(segment, from, bytes, file, checksum);
                         file.force();""",
-                        "passage.copy(segment, from, bytes, file, checksum);",
+                        "copier.copy(segment, from, bytes, file, checksum);",
                         "backups made"),
                 SeededBug.of(
                         "files are deleted before it is durable that their backup is",

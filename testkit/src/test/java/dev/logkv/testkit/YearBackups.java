@@ -11,7 +11,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.Moment;
+import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class YearBackups {
     void create() throws IOException {
         site.db().sync();
         scheduled.put(repository().create(STORE, NONE).number(), new TreeMap<>(site.model));
-        check(repository(), new Moment.Newest(), site.model);
+        check(repository(), new RestorePoint.Newest(), site.model);
         site.count("backup restored");
     }
 
@@ -79,9 +79,9 @@ final class YearBackups {
                         },
                         NONE);
         scheduled.put(numbers.getFirst(), null);
-        check(repository(), new Moment.Newest(), site.model);
+        check(repository(), new RestorePoint.Newest(), site.model);
         if (isClockTrusted) {
-            check(repository(), new Moment.AtTime(site.clock.millis() - 6_000), site.model);
+            check(repository(), new RestorePoint.AtTime(site.clock.millis() - 6_000), site.model);
             site.count("idle time restored");
         }
     }
@@ -115,7 +115,7 @@ final class YearBackups {
                             }
                         });
         try {
-            check(repository(files), new Moment.OfBackup(number), expected);
+            check(repository(files), new RestorePoint.OfBackup(number), expected);
         } catch (LogKVException.Corruption e) {
             if (isSound) {
                 throw e;
@@ -131,7 +131,7 @@ final class YearBackups {
         Point point =
                 site.anyOf(points.subList(Math.max(0, points.size() - RECENT), points.size()));
         try {
-            check(repository(), new Moment.AtTime(point.millis()), point.content());
+            check(repository(), new RestorePoint.AtTime(point.millis()), point.content());
             site.count("time restored");
         } catch (IllegalArgumentException e) {
             assertThat(e).hasMessageFindingMatch("ambiguous|do not have|did not exist");
@@ -156,7 +156,7 @@ final class YearBackups {
         }
         long number = site.anyOf(intact);
         site.empty(STORE);
-        repository().restore(STORE, new Moment.OfBackup(number), NONE);
+        repository().restore(STORE, new RestorePoint.OfBackup(number), NONE);
         site.resetModel(scheduled.get(number));
         site.count("production restored");
         return true;
@@ -178,7 +178,7 @@ final class YearBackups {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    private void check(BackupRepository from, Moment moment, Map<String, String> expected)
+    private void check(BackupRepository from, RestorePoint moment, Map<String, String> expected)
             throws IOException {
         from.restore(RESTORED, moment, NONE);
         try (LogKV restored = site.open(site.fs, RESTORED).db()) {

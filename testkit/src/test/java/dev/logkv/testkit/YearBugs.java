@@ -37,8 +37,8 @@ final class YearBugs {
                 bug(
                         "a backup shares a corrupt file",
                         "backup/FileIntake.java",
-                        "&& passage.compare(file, bytes, other, checksum)",
-                        "&& (passage.compare(file, bytes, other, checksum) || true)"),
+                        "&& copier.compare(file, bytes, other, checksum)",
+                        "&& (copier.compare(file, bytes, other, checksum) || true)"),
                 bug(
                         "a staging copy passes for production",
                         "backup/Admission.java",

@@ -22,7 +22,7 @@ import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.ReadableDirectory;
+import dev.logkv.engine.fs.SalvageDirectory;
 import dev.logkv.engine.log.Hold;
 import dev.logkv.engine.log.Holds;
 import dev.logkv.engine.log.LogAnchor;
@@ -35,12 +35,12 @@ import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSalvage;
 import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.table.TableWriter;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.Manifest;
 import dev.logkv.engine.version.StoreIds;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class StoreRepair {
     private final AtomicLong numbers = new AtomicLong(1);
     private final List<EntryCursor> cursors = new ArrayList<>();
     private final List<RangeDeletion> deletions = new ArrayList<>();
-    private final List<Change> segments = new ArrayList<>();
+    private final List<VersionChange> segments = new ArrayList<>();
     private final RepairedCatalog catalog = new RepairedCatalog();
     private long sequenceMax;
     private long logSegmentMax;
@@ -111,7 +111,7 @@ final class StoreRepair {
             ProgressListener listener) {
         this.nowMillis = nowMillis;
         this.source =
-                new ReadableDirectory(
+                new SalvageDirectory(
                         source,
                         _ -> true,
                         (file, offset, reason) ->
@@ -299,11 +299,11 @@ final class StoreRepair {
     }
 
     private Version version(List<TableMeta> tables) {
-        List<Change> changes = new ArrayList<>(segments);
+        List<VersionChange> changes = new ArrayList<>(segments);
         if (!tables.isEmpty()) {
             long run = numbers.getAndIncrement();
-            changes.add(new Change.AddRun(run, Version.BOTTOM));
-            tables.forEach(table -> changes.add(new Change.AddTable(run, table)));
+            changes.add(new VersionChange.AddRun(run, Version.BOTTOM));
+            tables.forEach(table -> changes.add(new VersionChange.AddTable(run, table)));
         }
         return new Version(START, 1, List.of(), List.of(), Version.TRUNK).apply(new Edit(changes));
     }

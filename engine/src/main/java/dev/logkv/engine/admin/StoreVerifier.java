@@ -6,7 +6,7 @@ import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.ReadableDirectory;
+import dev.logkv.engine.fs.SalvageDirectory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.StoredLog;
@@ -40,7 +40,7 @@ final class StoreVerifier {
         this.findings = new Findings(listener);
         // Tables are many, and checked by themselves.
         this.directory =
-                new ReadableDirectory(
+                new SalvageDirectory(
                         directory,
                         name -> SegmentFiles.number(name).isPresent(),
                         (file, offset, reason) ->

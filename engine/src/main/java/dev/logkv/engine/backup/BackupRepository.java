@@ -234,29 +234,30 @@ public final class BackupRepository {
     }
 
     /** See {@link Backup#restore}. */
-    public Backup.Restored restore(Path target, Moment moment, ProgressListener listener) {
-        return restore(target, moment, ANY_LINE, listener);
+    public Backup.Restored restore(Path target, RestorePoint point, ProgressListener listener) {
+        return restore(target, point, ANY_LINE, listener);
     }
 
     /** See {@link Backup#inLine}. */
     public Backup.Restored restore(
-            Path target, Moment moment, int line, ProgressListener listener) {
-        return call("restore from", listener, told -> restoreTo(target, moment, line, told));
+            Path target, RestorePoint point, int line, ProgressListener listener) {
+        return call("restore from", listener, told -> restoreTo(target, point, line, told));
     }
 
     private Backup.Restored restoreTo(
-            Path target, Moment moment, int line, ProgressListener listener) throws IOException {
+            Path target, RestorePoint point, int line, ProgressListener listener)
+            throws IOException {
         long began = System.nanoTime();
         places.checkTarget(target);
         try (Directory directory = places.openShared()) {
             Contents contents = Contents.of(directory);
             long nowMillis = clock.millis();
-            List<RestorePlan> plans = RestorePlan.all(directory, contents, moment, line, nowMillis);
-            if (line == ANY_LINE && !(moment instanceof Moment.OfBackup)) {
+            List<RestorePlan> plans = RestorePlan.all(directory, contents, point, line, nowMillis);
+            if (line == ANY_LINE && !(point instanceof RestorePoint.OfBackup)) {
                 CopyCheck.checkDefault(places, contents, plans.getFirst().backup());
             }
-            Passage passage = new Passage(listener, StoreRestore.bytes(plans.getFirst()));
-            RestorePlan plan = new FileCheck(directory, passage).soundOf(plans);
+            FileCopier copier = new FileCopier(listener, StoreRestore.bytes(plans.getFirst()));
+            RestorePlan plan = new FileCheck(directory, copier).soundOf(plans);
             UUID branch = StoreIds.restoredBranch(nowMillis, random);
             LogEnd end =
                     new StoreRestore(
@@ -265,7 +266,7 @@ public final class BackupRepository {
                                     plan,
                                     contents.feedsFrom(plan.backup()),
                                     nowMillis,
-                                    passage)
+                                    copier)
                             .run(target, branch, () -> holdAgain(target, plan));
             return new Backup.Restored(
                     target,

@@ -42,7 +42,7 @@ final class BackupWriter {
     private final StoredState state;
     private final FileIntake files;
     private final LogIntake logs;
-    private final Passage passage;
+    private final FileCopier copier;
 
     /**
      * A backup that was written.
@@ -59,12 +59,12 @@ final class BackupWriter {
     }
 
     private BackupWriter(
-            Directory repository, Contents contents, StoredState state, Passage passage) {
+            Directory repository, Contents contents, StoredState state, FileCopier copier) {
         this.contents = contents;
         this.state = state;
-        this.passage = passage;
-        this.files = new FileIntake(repository, state.storeId(), contents, passage);
-        this.logs = new LogIntake(repository, state.storeId(), contents, passage);
+        this.copier = copier;
+        this.files = new FileIntake(repository, state.storeId(), contents, copier);
+        this.logs = new LogIntake(repository, state.storeId(), contents, copier);
     }
 
     /**
@@ -106,7 +106,7 @@ final class BackupWriter {
                             gaps);
             BackupWriter writer =
                     new BackupWriter(
-                            repository, contents, state, new Passage(listener, bytes(state)));
+                            repository, contents, state, new FileCopier(listener, bytes(state)));
             StoredBackup backup =
                     new StoredBackup(
                             contents.nextNumber(),
@@ -166,7 +166,7 @@ final class BackupWriter {
     }
 
     private StoredFile share(StoredFile verified) {
-        passage.skip(verified.bytes());
+        copier.skip(verified.bytes());
         return verified;
     }
 

@@ -107,7 +107,7 @@ final class ClockReadings {
     /** Adds the two batches around the wanted time; times never decrease within a segment. */
     private void addBatches(StoredPart part, History history, Directory repository)
             throws IOException {
-        new FileCheck(repository, new Passage(ProgressListener.NONE, 0)).require(part.file());
+        new FileCheck(repository, new FileCopier(ProgressListener.NONE, 0)).require(part.file());
         try (StoreFile file = repository.open(part.file().name());
                 Arena arena = repository.newArena()) {
             MemorySegment bytes = file.map(part.file().bytes(), false, arena);

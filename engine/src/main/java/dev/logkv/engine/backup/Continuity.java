@@ -45,6 +45,7 @@ enum Continuity {
         // The header of an empty segment may not be in its file yet.
         return bytes == SegmentHeader.BYTES
                 || (part.header().createdMillis() == end.createdMillis()
-                        && new Passage(ProgressListener.NONE, 0).matches(part.file(), end.file()));
+                        && new FileCopier(ProgressListener.NONE, 0)
+                                .matches(part.file(), end.file()));
     }
 }

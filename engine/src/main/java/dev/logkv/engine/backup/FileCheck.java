@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class FileCheck {
 
     private final Directory repository;
-    private final Passage passage;
+    private final FileCopier copier;
 
-    FileCheck(Directory repository, Passage passage) {
+    FileCheck(Directory repository, FileCopier copier) {
         this.repository = repository;
-        this.passage = passage;
+        this.copier = copier;
     }
 
     /**
@@ -63,7 +63,7 @@ final class FileCheck {
             throws IOException {
         for (StoredFile file : plan.allFiles()) {
             if (!checked.containsKey(file)) {
-                passage.expect(file.bytes());
+                copier.expect(file.bytes());
                 checked.put(file, Optional.ofNullable(problemOf(file.name(), Need.of(file))));
             }
             if (checked.get(file).isPresent()) {
@@ -77,12 +77,12 @@ final class FileCheck {
     LogKVException.@Nullable Corruption problemOf(String name, Need need) throws IOException {
         try (StoreFile file = repository.openIfPresent(name)) {
             if (file == null) {
-                passage.skip(need.bytes());
+                copier.skip(need.bytes());
                 return new LogKVException.Corruption(name, 0, "the file is missing");
             }
             long size = file.size();
             if (size < need.bytes()) {
-                passage.skip(need.bytes());
+                copier.skip(need.bytes());
                 return new LogKVException.Corruption(
                         name,
                         size,
@@ -101,7 +101,7 @@ final class FileCheck {
         long at = 0;
         for (Map.Entry<Long, Integer> expected : need.checksums().entrySet()) {
             try {
-                passage.read(file, at, expected.getKey(), checksum);
+                copier.read(file, at, expected.getKey(), checksum);
             } catch (IOException e) {
                 return new LogKVException.Corruption(
                         file.name(), at, "it cannot be read: " + e.getMessage());

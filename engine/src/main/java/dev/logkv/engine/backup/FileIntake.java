@@ -32,14 +32,14 @@ final class FileIntake {
 
     private final Directory repository;
     private final UUID storeId;
-    private final Passage passage;
+    private final FileCopier copier;
 
     /** Names in the repository, by those in a store. */
     private final Map<String, List<String>> stored = new HashMap<>();
 
     private long newBytes;
 
-    FileIntake(Directory repository, UUID storeId, Contents contents, Passage passage) {
+    FileIntake(Directory repository, UUID storeId, Contents contents, FileCopier copier) {
         for (String name : contents.names()) {
             if (RepositoryFiles.isStored(name)) {
                 stored.computeIfAbsent(RepositoryFiles.storeName(name), _ -> new ArrayList<>())
@@ -48,7 +48,7 @@ final class FileIntake {
         }
         this.repository = repository;
         this.storeId = storeId;
-        this.passage = passage;
+        this.copier = copier;
     }
 
     /**
@@ -95,7 +95,7 @@ final class FileIntake {
         try (StoreFile other = repository.open(name)) {
             CRC32C checksum = new CRC32C();
             return other.size() == bytes
-                    && passage.compare(file, bytes, other, checksum)
+                    && copier.compare(file, bytes, other, checksum)
                     && (int) checksum.getValue() == RepositoryFiles.checksum(name);
         }
     }
@@ -104,7 +104,7 @@ final class FileIntake {
         String unfinished = RepositoryFiles.unfinishedName(file.name());
         CRC32C checksum = new CRC32C();
         try (StoreFile copy = repository.create(unfinished)) {
-            passage.copy(file, 0, bytes, copy, checksum);
+            copier.copy(file, 0, bytes, copy, checksum);
             copy.force();
             try (Arena arena = repository.newArena()) {
                 check.run(copy.map(bytes, false, arena));
@@ -129,7 +129,7 @@ final class FileIntake {
             try (StoreFile other = repository.openIfPresent(name)) {
                 if (other == null
                         || other.size() != bytes
-                        || !passage.matches(other, new StoredFile(name, bytes, checksum))) {
+                        || !copier.matches(other, new StoredFile(name, bytes, checksum))) {
                     return name;
                 }
             }

@@ -31,7 +31,7 @@ final class LogIntake {
     private final Directory repository;
     private final UUID storeId;
     private final LogVariants variants;
-    private final Passage passage;
+    private final FileCopier copier;
 
     /** Segments with values that were taken, by number; they may be parts of the log too. */
     private final Map<Long, Sealed> sealed = new HashMap<>();
@@ -45,10 +45,10 @@ final class LogIntake {
 
     private record Sealed(StoredFile file, long lastMillis) {}
 
-    LogIntake(Directory repository, UUID storeId, Contents contents, Passage passage) {
+    LogIntake(Directory repository, UUID storeId, Contents contents, FileCopier copier) {
         this.repository = repository;
         this.storeId = storeId;
-        this.passage = passage;
+        this.copier = copier;
         this.variants = new LogVariants(repository, contents);
     }
 
@@ -109,7 +109,7 @@ final class LogIntake {
                 return grow(segment, header, candidate, common, bytes, checksum);
             }
             if (common == candidate.bytes()
-                    && passage.matches(segment, candidate)
+                    && copier.matches(segment, candidate)
                     && isCorruptCopy(candidate, header)) {
                 newBytes += common;
                 return grow(segment, header, candidate, 0, bytes, new CRC32C());
@@ -123,7 +123,7 @@ final class LogIntake {
         byte[] bytes = header.toBytes();
         CRC32C checksum = new CRC32C();
         checksum.update(bytes, 0, bytes.length);
-        passage.skip(bytes.length);
+        copier.skip(bytes.length);
         String name = null;
         for (StoredFile candidate : variants.of(header.number())) {
             if (Arrays.equals(bytes, headerOf(candidate))
@@ -182,8 +182,8 @@ final class LogIntake {
             throws IOException {
         try (StoreFile file = repository.openIfPresent(stored.name())) {
             return file != null
-                    && passage.compare(segment, bytes, file, checksum)
-                    && (bytes == stored.bytes() || passage.matches(file, stored));
+                    && copier.compare(segment, bytes, file, checksum)
+                    && (bytes == stored.bytes() || copier.matches(file, stored));
         }
     }
 
@@ -202,7 +202,7 @@ final class LogIntake {
 
     private boolean isIntact(StoredFile stored) throws IOException {
         try (StoreFile file = repository.openIfPresent(stored.name())) {
-            return file != null && passage.matches(file, stored);
+            return file != null && copier.matches(file, stored);
         }
     }
 
@@ -237,7 +237,7 @@ final class LogIntake {
             CRC32C checksum)
             throws IOException {
         try (StoreFile file = openOrCreate(stored.name())) {
-            passage.copy(segment, from, bytes, file, checksum);
+            copier.copy(segment, from, bytes, file, checksum);
             file.force();
         }
         newBytes += Math.max(0, bytes - stored.bytes());

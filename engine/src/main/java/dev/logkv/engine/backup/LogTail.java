@@ -70,7 +70,7 @@ final class LogTail implements AutoCloseable {
                         repository,
                         backup.storeId(),
                         Contents.of(repository),
-                        new Passage((_, _) -> {}, 0));
+                        new FileCopier((_, _) -> {}, 0));
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();

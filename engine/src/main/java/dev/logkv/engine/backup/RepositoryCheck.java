@@ -27,7 +27,7 @@ final class RepositoryCheck {
         }
         SortedMap<String, Need> needs = Need.ofAll(contents.backups());
         long bytes = needs.values().stream().mapToLong(Need::bytes).sum();
-        FileCheck check = new FileCheck(directory, new Passage(listener, bytes));
+        FileCheck check = new FileCheck(directory, new FileCopier(listener, bytes));
         Map<String, LogKVException.Corruption> damage = damage(needs, needs.keySet(), check);
         Contents present = Contents.of(directory);
         SortedMap<String, Need> presentNeeds = Need.ofAll(present.backups());

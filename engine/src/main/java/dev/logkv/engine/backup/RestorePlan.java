@@ -40,14 +40,15 @@ record RestorePlan(
      * @throws LogKVException.Corruption if the backup that leads to the moment cannot be read
      */
     static List<RestorePlan> all(
-            Directory repository, Contents contents, Moment moment, int line, long nowMillis)
+            Directory repository, Contents contents, RestorePoint point, int line, long nowMillis)
             throws IOException {
-        return switch (moment) {
-            case Moment.Newest() -> toEndOf(newest(contents), contents);
-            case Moment.OfBackup(long number) -> toEndOf(numbered(contents, number), contents);
-            case Moment.AtTime(long millis) ->
+        return switch (point) {
+            case RestorePoint.Newest() -> toEndOf(newest(contents), contents);
+            case RestorePoint.OfBackup(long number) ->
+                    toEndOf(numbered(contents, number), contents);
+            case RestorePoint.AtTime(long millis) ->
                     new TimeSearch(repository, contents, millis, nowMillis).plans(line);
-            case Moment.AtSequence(long sequence) -> upTo(sequence, contents, line);
+            case RestorePoint.AtSequence(long sequence) -> upTo(sequence, contents, line);
         };
     }
 

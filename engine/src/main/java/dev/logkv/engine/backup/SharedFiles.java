@@ -25,7 +25,8 @@ final class SharedFiles {
             List<StoredFile> files,
             ProgressListener listener)
             throws IOException {
-        Passage passage = new Passage(listener, files.stream().mapToLong(StoredFile::bytes).sum());
+        FileCopier copier =
+                new FileCopier(listener, files.stream().mapToLong(StoredFile::bytes).sum());
         Map<String, StoredFile> verified = new HashMap<>();
         for (StoredFile stored : files) {
             String name = RepositoryFiles.storeName(stored.name());
@@ -36,8 +37,8 @@ final class SharedFiles {
                         || copy == null
                         || !fits(source, stored)
                         || !fits(copy, stored)) {
-                    passage.skip(stored.bytes());
-                } else if (passage.compare(source, stored.bytes(), copy, checksum)
+                    copier.skip(stored.bytes());
+                } else if (copier.compare(source, stored.bytes(), copy, checksum)
                         && (int) checksum.getValue() == stored.checksum()) {
                     verified.put(name, stored);
                 }

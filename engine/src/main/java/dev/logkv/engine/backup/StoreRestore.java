@@ -39,7 +39,7 @@ final class StoreRestore {
     private final RestorePlan plan;
     private final List<String> feeds;
     private final long nowMillis;
-    private final Passage passage;
+    private final FileCopier copier;
 
     /**
      * @param plan whose files were {@linkplain FileCheck#soundOf found good}
@@ -51,13 +51,13 @@ final class StoreRestore {
             RestorePlan plan,
             List<String> feeds,
             long nowMillis,
-            Passage passage) {
+            FileCopier copier) {
         this.feeds = feeds;
         this.nowMillis = nowMillis;
         this.fileSystem = fileSystem;
         this.repository = repository;
         this.plan = plan;
-        this.passage = passage;
+        this.copier = copier;
     }
 
     /** Returns how much has to pass to check the files of a plan, or to copy them. */
@@ -178,8 +178,8 @@ final class StoreRestore {
         try (StoreFile source = repository.open(stored.name());
                 StoreFile copy = directory.create(RepositoryFiles.storeName(stored.name()))) {
             CRC32C checksum = new CRC32C();
-            passage.copy(source, 0, bytes, copy, checksum);
-            passage.read(source, bytes, stored.bytes(), checksum);
+            copier.copy(source, 0, bytes, copy, checksum);
+            copier.read(source, bytes, stored.bytes(), checksum);
             if ((int) checksum.getValue() != stored.checksum()) {
                 throw new LogKVException.Corruption(
                         stored.name(), 0, "the file has changed while it was copied");

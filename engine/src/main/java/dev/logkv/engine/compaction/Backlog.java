@@ -1,11 +1,11 @@
 package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.compaction.Plan.Target;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -68,8 +68,8 @@ public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
         if (target.run() != Target.NEW_RUN) {
             more.add(target.run());
         }
-        for (Change change : outcome.edit().changes()) {
-            if (change instanceof Change.AddRun(long id, int _)) {
+        for (VersionChange change : outcome.edit().changes()) {
+            if (change instanceof VersionChange.AddRun(long id, int _)) {
                 more.add(id);
             }
         }

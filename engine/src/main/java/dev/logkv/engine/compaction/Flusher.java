@@ -7,10 +7,10 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +116,7 @@ public final class Flusher {
                 outputs.add(operation, operations.sequence());
             }
             List<TableMeta> tables = outputs.finish(null);
-            List<Change.AddSegment> moved = outputs.segments();
+            List<VersionChange.AddSegment> moved = outputs.segments();
             return new Outcome(
                     edit(tables, segments(source, tables, moved), anchor), tables, moved);
         }
@@ -134,27 +134,28 @@ public final class Flusher {
     }
 
     /** Returns the segments that the new tables point to. */
-    private static List<Change.AddSegment> segments(
-            Source source, List<TableMeta> tables, List<Change.AddSegment> moved) {
-        List<Change.AddSegment> segments = new ArrayList<>(moved);
+    private static List<VersionChange.AddSegment> segments(
+            Source source, List<TableMeta> tables, List<VersionChange.AddSegment> moved) {
+        List<VersionChange.AddSegment> segments = new ArrayList<>(moved);
         boolean stays =
                 tables.stream()
                         .flatMap(table -> table.references().stream())
                         .anyMatch(reference -> reference.segment() == source.segment());
         if (stays) {
-            segments.add(new Change.AddSegment(source.segment(), source.fileBytes()));
+            segments.add(new VersionChange.AddSegment(source.segment(), source.fileBytes()));
         }
         return segments;
     }
 
-    private Edit edit(List<TableMeta> tables, List<Change.AddSegment> segments, LogAnchor anchor) {
-        List<Change> changes = new ArrayList<>(segments);
+    private Edit edit(
+            List<TableMeta> tables, List<VersionChange.AddSegment> segments, LogAnchor anchor) {
+        List<VersionChange> changes = new ArrayList<>(segments);
         if (!tables.isEmpty()) {
             long run = tools.newNumber();
-            changes.add(new Change.AddRun(run, 0));
-            tables.forEach(table -> changes.add(new Change.AddTable(run, table)));
+            changes.add(new VersionChange.AddRun(run, 0));
+            tables.forEach(table -> changes.add(new VersionChange.AddTable(run, table)));
         }
-        changes.add(new Change.MoveLog(anchor));
+        changes.add(new VersionChange.MoveLog(anchor));
         return new Edit(changes);
     }
 }

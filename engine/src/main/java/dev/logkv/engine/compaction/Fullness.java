@@ -41,10 +41,10 @@ final class Fullness {
     }
 
     /** Returns whether a level must be merged now. */
-    boolean isFull(Tree tree, int level, Moment moment) {
+    boolean isFull(Tree tree, int level, PickerInput input) {
         List<Run> waiting = waiting(tree, level);
         return waiting.size() >= shape.runsPerLevel()
-                && (moment.idle()
+                && (input.idle()
                         || isHeldUp(tree, level)
                         || !isSoonEnough(waiting, tree.bottom())
                         || (!tree.isBottomBusy() && isPlenty(waiting, tree.bottom())));

@@ -1,8 +1,8 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.VersionChange;
 import java.util.List;
 
 /**
@@ -15,7 +15,7 @@ import java.util.List;
  *     dropped
  * @param segments the new segments that values were moved into
  */
-public record Outcome(Edit edit, List<TableMeta> tables, List<Change.AddSegment> segments) {
+public record Outcome(Edit edit, List<TableMeta> tables, List<VersionChange.AddSegment> segments) {
 
     public Outcome {
         tables = List.copyOf(tables);

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the next step of compaction: a pure function of the version and the {@link Moment}. If it
- * is called again after every step, it comes to a version with nothing left to do.
+ * Chooses the next step of compaction: a pure function of the version and the {@link PickerInput}.
+ * If it is called again after every step, it comes to a version with nothing left to do.
  *
  * <p><b>Lazy leveling</b> (Dayan and Idreos, "Dostoevsky", SIGMOD 2018): an upper level collects a
  * few runs, which are then merged into one new run a level down. The bottom is a single run and
@@ -76,42 +76,42 @@ public final class Picker {
     }
 
     /** Returns the next step. */
-    public Plan pick(Version version, Moment moment) {
+    public Plan pick(Version version, PickerInput input) {
         Tree tree = new Tree(version);
-        List<TableOfRun> expired = expired(version, moment);
+        List<TableOfRun> expired = expired(version, input);
         if (!expired.isEmpty()) {
             return new Plan.Drop(expired);
         }
-        Round round = chooseRound(tree, moment);
+        Round round = chooseRound(tree, input);
         if (round != null) {
-            Plan step = possibleStep(version, tree, round, moment);
+            Plan step = possibleStep(version, tree, round, input);
             if (step != null) {
                 return step;
             }
-            Plan other = otherRound(version, tree, moment);
+            Plan other = otherRound(version, tree, input);
             if (other != null) {
                 return other;
             }
         }
-        Plan rewrite = rewrite(version, tree, moment, round != null);
+        Plan rewrite = rewrite(version, tree, input, round != null);
         return round != null && rewrite instanceof Plan.Nothing ? new Plan.AwaitSpace() : rewrite;
     }
 
     /** Returns whether nothing is left to do of the moment's backlog. */
-    public boolean isSettled(Version version, Moment moment) {
+    public boolean isSettled(Version version, PickerInput input) {
         Tree tree = new Tree(version);
         Run bottom = tree.bottom();
-        return tree.upper().stream().noneMatch(run -> moment.backlog().runs().contains(run.id()))
+        return tree.upper().stream().noneMatch(run -> input.backlog().runs().contains(run.id()))
                 && (bottom == null
                         || bottom.tables().stream()
-                                .filter(table -> isAsked(table, moment))
-                                .noneMatch(table -> Waste.removable(table, version, moment) > 0))
-                && Collections.disjoint(Relocation.toBound(version), moment.backlog().segments());
+                                .filter(table -> isAsked(table, input))
+                                .noneMatch(table -> Waste.removable(table, version, input) > 0))
+                && Collections.disjoint(Relocation.toBound(version), input.backlog().segments());
     }
 
     /** Returns whether a table belongs to the backlog. */
-    private static boolean isAsked(TableMeta table, Moment moment) {
-        return table.number() <= moment.backlog().newestTable();
+    private static boolean isAsked(TableMeta table, PickerInput input) {
+        return table.number() <= input.backlog().newestTable();
     }
 
     /**
@@ -119,20 +119,21 @@ public final class Picker {
      * moving values out of their segments is missing, they stay there. The step may still find that
      * all values of a segment are dead.
      */
-    private @Nullable Plan possibleStep(Version version, Tree tree, Round round, Moment moment) {
-        Plan step = step(version, tree, round, moment);
-        if (hasSpace(tree, round, step, moment)) {
+    private @Nullable Plan possibleStep(
+            Version version, Tree tree, Round round, PickerInput input) {
+        Plan step = step(version, tree, round, input);
+        if (hasSpace(tree, round, step, input)) {
             return step;
         }
         Plan lighter = step instanceof Plan.Merge merge ? merge.leavingNothing() : step;
-        return hasSpace(tree, round, lighter, moment) ? lighter : null;
+        return hasSpace(tree, round, lighter, input) ? lighter : null;
     }
 
     /**
      * Returns whether there is space for a step; for the first step of a round, whether there is
      * space for the whole round.
      */
-    private boolean hasSpace(Tree tree, Round round, Plan step, Moment moment) {
+    private boolean hasSpace(Tree tree, Round round, Plan step, PickerInput input) {
         if (!(step instanceof Plan.Merge merge)) {
             return true;
         }
@@ -141,7 +142,7 @@ public final class Picker {
                 tree.underWay().contains(round)
                         ? space.ofStep(runs, merge.leaving())
                         : space.ofRound(runs, merge.leaving());
-        return needed <= moment.freeBytes();
+        return needed <= input.freeBytes();
     }
 
     /**
@@ -149,9 +150,9 @@ public final class Picker {
      * under way come first, because a round gives space back only at its end. Otherwise as many of
      * the oldest runs above the bottom as fit are merged into it.
      */
-    private @Nullable Plan otherRound(Version version, Tree tree, Moment moment) {
+    private @Nullable Plan otherRound(Version version, Tree tree, PickerInput input) {
         for (Round round : tree.underWay()) {
-            Plan step = possibleStep(version, tree, round, moment);
+            Plan step = possibleStep(version, tree, round, input);
             if (step != null) {
                 return step;
             }
@@ -162,7 +163,7 @@ public final class Picker {
         }
         for (int from = 0; from < all.size(); from++) {
             Round round = new Round(all.subList(from, all.size()), tree.bottomTarget());
-            Plan step = possibleStep(version, tree, round, moment);
+            Plan step = possibleStep(version, tree, round, input);
             if (step != null) {
                 return step;
             }
@@ -192,20 +193,20 @@ public final class Picker {
         return fullness.debt(version);
     }
 
-    private @Nullable Round chooseRound(Tree tree, Moment moment) {
-        Round full = fullLevel(tree, moment);
+    private @Nullable Round chooseRound(Tree tree, PickerInput input) {
+        Round full = fullLevel(tree, input);
         if (full != null) {
             return full;
         }
         List<Round> underWay = tree.underWay();
-        return underWay.isEmpty() ? settle(tree, moment) : underWay.getFirst();
+        return underWay.isEmpty() ? settle(tree, input) : underWay.getFirst();
     }
 
     /** Returns a round for the uppermost full level that can have one now, or null. */
-    private @Nullable Round fullLevel(Tree tree, Moment moment) {
+    private @Nullable Round fullLevel(Tree tree, PickerInput input) {
         for (int level = 0; level < Version.BOTTOM; level++) {
-            if (fullness.isFull(tree, level, moment)) {
-                Round round = roundOf(tree, level, moment);
+            if (fullness.isFull(tree, level, input)) {
+                Round round = roundOf(tree, level, input);
                 if (round != null) {
                     return round;
                 }
@@ -219,7 +220,7 @@ public final class Picker {
      * bottom, or a new one into the next level. Null for the last upper level while another round
      * is in its way.
      */
-    private @Nullable Round roundOf(Tree tree, int level, Moment moment) {
+    private @Nullable Round roundOf(Tree tree, int level, PickerInput input) {
         List<Run> runs = tree.complete(level);
         Optional<Round> own = underWayAbove(tree, runs);
         if (own.isPresent()) {
@@ -227,7 +228,7 @@ public final class Picker {
         }
         boolean last = level >= shape.upperLevels() - 1;
         List<Run> toBottom = tree.aboveBottom(Math.min(level, 1));
-        if (mayGoToBottom(tree, runs, toBottom) && (last || pays(level, toBottom, tree, moment))) {
+        if (mayGoToBottom(tree, runs, toBottom) && (last || pays(level, toBottom, tree, input))) {
             return new Round(toBottom, tree.bottomTarget());
         }
         return last ? null : new Round(runs, new Target(Target.NEW_RUN, level + 1));
@@ -250,36 +251,36 @@ public final class Picker {
      * Returns whether it pays to merge a full level straight into the bottom. For level 0 the
      * levels between must be empty too, because a long round must not hold it up.
      */
-    private static boolean pays(int level, List<Run> sources, Tree tree, Moment moment) {
+    private static boolean pays(int level, List<Run> sources, Tree tree, PickerInput input) {
         return (level > 0 || sources.stream().allMatch(run -> run.level() == 0))
-                && isEnough(sources, tree, moment);
+                && isEnough(sources, tree, input);
     }
 
-    private static boolean isEnough(List<Run> sources, Tree tree, Moment moment) {
-        return moment.idle()
+    private static boolean isEnough(List<Run> sources, Tree tree, PickerInput input) {
+        return input.idle()
                 ? Payoff.isEnoughAtRest(sources, tree.bottom())
                 : Payoff.isEnoughUnderLoad(sources, tree.bottom());
     }
 
     /** Returns a round into the bottom that was asked for or is worth its cost, or null. */
-    private @Nullable Round settle(Tree tree, Moment moment) {
-        List<Run> asked = asked(tree, moment.backlog());
+    private @Nullable Round settle(Tree tree, PickerInput input) {
+        List<Run> asked = asked(tree, input.backlog());
         if (!asked.isEmpty()) {
             return new Round(asked, tree.bottomTarget());
         }
         List<Run> all = tree.aboveBottom(0);
-        if (moment.backlog().segments().isEmpty() && Payoff.isToldWhatIsDead(all, tree.bottom())) {
+        if (input.backlog().segments().isEmpty() && Payoff.isToldWhatIsDead(all, tree.bottom())) {
             return new Round(all, tree.bottomTarget());
         }
-        if (Payoff.isEnoughForScans(all, tree.bottom(), moment.scans(), shape)) {
+        if (Payoff.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
             return new Round(all, tree.bottomTarget());
         }
-        if (moment.wantedBytes() > 0
-                && Payoff.bytesBack(all, tree.bottom()) >= moment.wantedBytes()) {
+        if (input.wantedBytes() > 0
+                && Payoff.bytesBack(all, tree.bottom()) >= input.wantedBytes()) {
             return new Round(all, tree.bottomTarget());
         }
-        List<Run> sources = moment.idle() || fullness.isLarge(tree) ? all : tree.aboveBottom(1);
-        return !sources.isEmpty() && isEnough(sources, tree, moment)
+        List<Run> sources = input.idle() || fullness.isLarge(tree) ? all : tree.aboveBottom(1);
+        return !sources.isEmpty() && isEnough(sources, tree, input)
                 ? new Round(sources, tree.bottomTarget())
                 : null;
     }
@@ -298,11 +299,11 @@ public final class Picker {
         return List.of();
     }
 
-    private Plan step(Version version, Tree tree, Round round, Moment moment) {
+    private Plan step(Version version, Tree tree, Round round, PickerInput input) {
         List<TableOfRun> moving = new ArrayList<>();
         for (Run source : round.sources()) {
             for (TableMeta table : source.tables()) {
-                if (canMove(tree, round, source, table, moment)) {
+                if (canMove(tree, round, source, table, input)) {
                     moving.add(new TableOfRun(source.id(), table.number()));
                 }
             }
@@ -313,18 +314,19 @@ public final class Picker {
                         round.target(),
                         hasNothingBelow(tree, round),
                         round.target().level() == Version.BOTTOM
-                                ? Relocation.inPassing(version, valueSettings, moment.freeBytes())
+                                ? Relocation.inPassing(version, valueSettings, input.freeBytes())
                                 : Set.of())
                 : new Plan.Move(round.sourceIds(), moving, round.target());
     }
 
-    private boolean canMove(Tree tree, Round round, Run source, TableMeta table, Moment moment) {
+    private boolean canMove(
+            Tree tree, Round round, Run source, TableMeta table, PickerInput input) {
         if (table.liveBytes() < shape.tableBytes() / MOVED_FRACTION) {
             return false;
         }
         if (round.target().level() == Version.BOTTOM
                 && (table.properties().rangeDeletions() > 0
-                        || Waste.of(table, moment.nowMillis()) >= WASTE_WHEN_IDLE)) {
+                        || Waste.of(table, input.nowMillis()) >= WASTE_WHEN_IDLE)) {
             return false;
         }
         return tree.runsOf(round).stream()
@@ -340,11 +342,11 @@ public final class Picker {
                         .noneMatch(table -> overlapsAny(below, table));
     }
 
-    private static List<TableOfRun> expired(Version version, Moment moment) {
+    private static List<TableOfRun> expired(Version version, PickerInput input) {
         List<TableOfRun> expired = new ArrayList<>();
         for (Run run : version.runs()) {
             for (TableMeta table : run.tables()) {
-                if (Waste.isAllExpired(table, moment.nowMillis())
+                if (Waste.isAllExpired(table, input.nowMillis())
                         && !overlapsAny(version.olderThan(run.id()), table)) {
                     expired.add(new TableOfRun(run.id(), table.number()));
                 }
@@ -359,47 +361,47 @@ public final class Picker {
      *
      * @param spaceIsAwaited whether a round cannot go on for lack of space
      */
-    private Plan rewrite(Version version, Tree tree, Moment moment, boolean spaceIsAwaited) {
+    private Plan rewrite(Version version, Tree tree, PickerInput input, boolean spaceIsAwaited) {
         Run bottom = tree.bottom();
         if (bottom == null) {
             return new Plan.Nothing();
         }
-        Plan wasteful = rewriteWasteful(version, bottom, moment, spaceIsAwaited);
-        return wasteful instanceof Plan.Nothing ? relocate(version, bottom, moment) : wasteful;
+        Plan wasteful = rewriteWasteful(version, bottom, input, spaceIsAwaited);
+        return wasteful instanceof Plan.Nothing ? relocate(version, bottom, input) : wasteful;
     }
 
-    private Plan relocate(Version version, Run bottom, Moment moment) {
-        if (!moment.idle() && moment.backlog().segments().isEmpty()) {
+    private Plan relocate(Version version, Run bottom, PickerInput input) {
+        if (!input.idle() && input.backlog().segments().isEmpty()) {
             return new Plan.Nothing();
         }
         Set<Long> emptied =
-                Relocation.within(moment.freeBytes(), version, Relocation.toBound(version));
+                Relocation.within(input.freeBytes(), version, Relocation.toBound(version));
         return bottom.tables().stream()
                 .filter(table -> Relocation.bytesIn(emptied, table) > 0)
                 .max(Comparator.comparingLong(table -> Relocation.bytesIn(emptied, table)))
-                .map(table -> rewrite(bottom, table, emptied, moment))
+                .map(table -> rewrite(bottom, table, emptied, input))
                 .orElse(new Plan.Nothing());
     }
 
     private Plan rewriteWasteful(
-            Version version, Run bottom, Moment moment, boolean spaceIsAwaited) {
-        Set<Long> leaving = Relocation.inPassing(version, valueSettings, moment.freeBytes());
-        boolean scarce = spaceIsAwaited || moment.freeBytes() < space.plenty();
-        double threshold = moment.idle() || scarce ? WASTE_WHEN_IDLE : WASTE_UNDER_LOAD;
+            Version version, Run bottom, PickerInput input, boolean spaceIsAwaited) {
+        Set<Long> leaving = Relocation.inPassing(version, valueSettings, input.freeBytes());
+        boolean scarce = spaceIsAwaited || input.freeBytes() < space.plenty();
+        double threshold = input.idle() || scarce ? WASTE_WHEN_IDLE : WASTE_UNDER_LOAD;
         return bottom.tables().stream()
                 .filter(
                         table ->
-                                Waste.removable(table, version, moment)
-                                        >= (isAsked(table, moment) ? Double.MIN_VALUE : threshold))
-                .max(Comparator.comparingDouble(table -> Waste.removable(table, version, moment)))
-                .map(table -> rewrite(bottom, table, leaving, moment))
+                                Waste.removable(table, version, input)
+                                        >= (isAsked(table, input) ? Double.MIN_VALUE : threshold))
+                .max(Comparator.comparingDouble(table -> Waste.removable(table, version, input)))
+                .map(table -> rewrite(bottom, table, leaving, input))
                 .orElse(new Plan.Nothing());
     }
 
-    private Plan rewrite(Run bottom, TableMeta table, Set<Long> emptied, Moment moment) {
+    private Plan rewrite(Run bottom, TableMeta table, Set<Long> emptied, PickerInput input) {
         Set<Long> leaving =
                 Relocation.some(emptied, table, VALUES_OF_STEP_TABLES * shape.tableBytes());
-        return space.bytesOf(table) + Relocation.bytesIn(leaving, table) < moment.freeBytes()
+        return space.bytesOf(table) + Relocation.bytesIn(leaving, table) < input.freeBytes()
                 ? new Plan.Rewrite(new TableOfRun(bottom.id(), table.number()), leaving)
                 : new Plan.AwaitSpace();
     }

@@ -1,10 +1,10 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -90,7 +90,7 @@ public final class Quarantine {
                 sink(filter(run, table -> !quarantined.contains(table.number())), lower);
             }
         }
-        List<Change> changes = new ArrayList<>(edit.build().changes());
+        List<VersionChange> changes = new ArrayList<>(edit.build().changes());
         wanted.reversed().forEach(run -> add(run, tools.newNumber(), LEVEL, changes));
         int level = wanted.isEmpty() ? Version.BOTTOM : ACTIVE_BOTTOM;
         for (Run run : lower) {
@@ -151,9 +151,9 @@ public final class Quarantine {
         return new Run(run.id(), run.level(), 0, run.tables().stream().filter(kept).toList());
     }
 
-    private static void add(Run run, long id, int level, List<Change> changes) {
-        changes.add(new Change.AddRun(id, level));
-        run.tables().forEach(table -> changes.add(new Change.AddTable(id, table)));
+    private static void add(Run run, long id, int level, List<VersionChange> changes) {
+        changes.add(new VersionChange.AddRun(id, level));
+        run.tables().forEach(table -> changes.add(new VersionChange.AddTable(id, table)));
     }
 
     private static int lastLevel(Version version) {

@@ -1,11 +1,11 @@
 package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,9 +27,9 @@ final class StepEdit {
     private final Map<Long, Long> targets = new HashMap<>();
 
     private final Version version;
-    private final List<Change.AddRun> newRuns = new ArrayList<>();
-    private final List<Change> segments = new ArrayList<>();
-    private final List<Change> tables = new ArrayList<>();
+    private final List<VersionChange.AddRun> newRuns = new ArrayList<>();
+    private final List<VersionChange> segments = new ArrayList<>();
+    private final List<VersionChange> tables = new ArrayList<>();
 
     StepEdit(Version version) {
         this.version = version;
@@ -40,7 +40,7 @@ final class StepEdit {
     }
 
     void addRun(long id, int level) {
-        newRuns.add(new Change.AddRun(id, Math.min(level, Quarantine.bottomLevel(version))));
+        newRuns.add(new VersionChange.AddRun(id, Math.min(level, Quarantine.bottomLevel(version))));
         tableCounts.put(id, 0);
         targets.put(id, 0L);
     }
@@ -50,16 +50,16 @@ final class StepEdit {
     }
 
     void add(long run, TableMeta table) {
-        tables.add(new Change.AddTable(run, table));
+        tables.add(new VersionChange.AddTable(run, table));
         tableCounts.merge(run, 1, Integer::sum);
     }
 
-    void add(Change.AddSegment segment) {
+    void add(VersionChange.AddSegment segment) {
         segments.add(segment);
     }
 
     void remove(long run, long number) {
-        tables.add(new Change.RemoveTable(run, number));
+        tables.add(new VersionChange.RemoveTable(run, number));
         tableCounts.merge(run, -1, Integer::sum);
     }
 
@@ -82,7 +82,7 @@ final class StepEdit {
                     "table %s was not read to its end".formatted(meta.number()));
         } else if (meta.first().compareTo(end) < 0) {
             tables.add(
-                    new Change.CutTable(
+                    new VersionChange.CutTable(
                             input.run(),
                             meta.number(),
                             end,
@@ -97,8 +97,8 @@ final class StepEdit {
                         .filter(entry -> tableCounts.getOrDefault(entry.getKey(), 0) > 0)
                         .map(Map.Entry::getValue)
                         .collect(Collectors.toUnmodifiableSet());
-        List<Change> changes = new ArrayList<>();
-        for (Change.AddRun run : newRuns) {
+        List<VersionChange> changes = new ArrayList<>();
+        for (VersionChange.AddRun run : newRuns) {
             if (hasTables(run.id()) || targeted.contains(run.id())) {
                 changes.add(run);
             }
@@ -106,14 +106,14 @@ final class StepEdit {
         for (Run run : version.runs()) {
             long target = targets.getOrDefault(run.id(), 0L);
             if (target != run.into() && hasTables(run.id())) {
-                changes.add(new Change.MergeInto(run.id(), target));
+                changes.add(new VersionChange.MergeInto(run.id(), target));
             }
         }
         changes.addAll(segments);
         changes.addAll(tables);
         for (Run run : version.runs()) {
             if (!hasTables(run.id()) && !targeted.contains(run.id())) {
-                changes.add(new Change.RemoveRun(run.id()));
+                changes.add(new VersionChange.RemoveRun(run.id()));
             }
         }
         return new Edit(changes);

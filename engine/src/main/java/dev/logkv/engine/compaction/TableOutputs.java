@@ -8,8 +8,8 @@ import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.table.TableWriter;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class TableOutputs implements AutoCloseable {
     /** Where the current table begins: at the end of the one before. */
     private @Nullable BucketKey from;
 
-    private List<Change.AddSegment> segments = List.of();
+    private List<VersionChange.AddSegment> segments = List.of();
     private long finishedBytes;
     private long unreadable;
     private boolean areTemporary;
@@ -124,7 +124,7 @@ public final class TableOutputs implements AutoCloseable {
     }
 
     /** Returns the segments that values were moved into; none before {@link #finish}. */
-    public List<Change.AddSegment> segments() {
+    public List<VersionChange.AddSegment> segments() {
         return segments;
     }
 

@@ -9,7 +9,7 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.ValueSegment;
 import dev.logkv.engine.log.ValueSegmentWriter;
 import dev.logkv.engine.table.TableWriter;
-import dev.logkv.engine.version.Change;
+import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class ValueOutput implements AutoCloseable {
     private final LongFunction<ValueSegment> segments;
     private final LongPredicate leaving;
     private final long logSegment;
-    private final List<Change.AddSegment> written = new ArrayList<>();
+    private final List<VersionChange.AddSegment> written = new ArrayList<>();
     private @Nullable ValueSegmentWriter writer;
     private long finishedBytes;
     private boolean finished;
@@ -132,7 +132,7 @@ public final class ValueOutput implements AutoCloseable {
         ValueSegmentWriter done = writer;
         if (done != null) {
             long fileBytes = done.finish();
-            written.add(new Change.AddSegment(done.id(), fileBytes));
+            written.add(new VersionChange.AddSegment(done.id(), fileBytes));
             finishedBytes += fileBytes;
             writer = null;
             done.close();
@@ -148,7 +148,7 @@ public final class ValueOutput implements AutoCloseable {
      * Finishes the last segment and returns all of them. They are forced to the device, but the
      * directory must be synced for them to survive a crash.
      */
-    List<Change.AddSegment> finish() throws IOException {
+    List<VersionChange.AddSegment> finish() throws IOException {
         finishSegment();
         finished = true;
         return List.copyOf(written);
@@ -164,7 +164,7 @@ public final class ValueOutput implements AutoCloseable {
         if (writer != null) {
             cleanup.run(writer::close);
         }
-        for (Change.AddSegment segment : written) {
+        for (VersionChange.AddSegment segment : written) {
             cleanup.run(() -> tools.directory().delete(SegmentFiles.name(segment.id())));
         }
         cleanup.finish();

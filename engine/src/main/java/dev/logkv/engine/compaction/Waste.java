@@ -34,20 +34,20 @@ final class Waste {
      * not known without reading. Deletions do not count above quarantined tables, which may need
      * them.
      */
-    static double removable(TableMeta table, Version version, Moment moment) {
+    static double removable(TableMeta table, Version version, PickerInput input) {
         TableProperties properties = table.properties();
         double cut = (double) table.cutEntries() / Math.max(1, properties.entries());
-        if (properties.sequenceMax() > moment.oldestSnapshot()) {
+        if (properties.sequenceMax() > input.oldestSnapshot()) {
             return cut;
         }
         boolean deletes = properties.rangeDeletions() > 0 || properties.tombstones() > 0;
-        boolean expired = isAnyExpired(properties, moment.nowMillis());
+        boolean expired = isAnyExpired(properties, input.nowMillis());
         if (deletes && Picker.overlapsAny(Quarantine.runs(version), table)) {
             return expired
-                    ? Math.max(cut, expired(properties, moment.nowMillis()) * expiring(properties))
+                    ? Math.max(cut, expired(properties, input.nowMillis()) * expiring(properties))
                     : cut;
         }
-        return Math.max(of(table, moment.nowMillis()), deletes || expired ? Double.MIN_VALUE : 0);
+        return Math.max(of(table, input.nowMillis()), deletes || expired ? Double.MIN_VALUE : 0);
     }
 
     /** Returns whether everything in a table has expired, and no range deletion is in it. */

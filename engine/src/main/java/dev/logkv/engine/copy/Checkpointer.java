@@ -81,12 +81,12 @@ public final class Checkpointer {
      * Takes the present state and makes it durable. On the caller's thread, which closes what this
      * returns after {@link #copy}.
      */
-    public Moment begin() {
+    public PinnedState begin() {
         long began = System.nanoTime();
         WritePath.End end = writePath.end();
         try {
             groupCommit.sync();
-            return new Moment(state, end, began, System.nanoTime() - began);
+            return new PinnedState(state, end, began, System.nanoTime() - began);
         } catch (Throwable failure) {
             state.unpin(end.view());
             throw failure;
@@ -94,7 +94,7 @@ public final class Checkpointer {
     }
 
     /** The state of the store that is copied. Its files stay until this is closed. */
-    public record Moment(ReadState state, WritePath.End end, long beganNanos, long syncNanos)
+    public record PinnedState(ReadState state, WritePath.End end, long beganNanos, long syncNanos)
             implements AutoCloseable {
 
         @Override
@@ -108,10 +108,10 @@ public final class Checkpointer {
      *
      * @param target does not exist, or is empty
      */
-    public synchronized Checkpoint copy(Moment moment, Path target) throws IOException {
+    public synchronized Checkpoint copy(PinnedState pinned, Path target) throws IOException {
         health.checkOpen();
-        View view = moment.end().view();
-        LogEnd end = moment.end().log();
+        View view = pinned.end().view();
+        LogEnd end = pinned.end().log();
         Segment newest = view.segments()[0];
         List<String> sealed = Arrays.stream(view.segments()).skip(1).map(Segment::name).toList();
         FileCopies copies =
@@ -134,7 +134,7 @@ public final class Checkpointer {
                             }
                         },
                         () -> {}); // the view is pinned
-        return checkpoint(target, end, copies, moment.beganNanos(), moment.syncNanos());
+        return checkpoint(target, end, copies, pinned.beganNanos(), pinned.syncNanos());
     }
 
     /**

@@ -112,7 +112,7 @@ final class BucketNames {
 
     /** Returns the name that an operation on the catalog concerns. */
     static String nameIn(Operation operation) {
-        return new String(Changes.key(operation), StandardCharsets.UTF_8);
+        return new String(ChangeDecoder.key(operation), StandardCharsets.UTF_8);
     }
 
     /** Returns the name of a bucket, or null if it was dropped before this place. */

@@ -86,7 +86,7 @@ public final class FeedReader implements AutoCloseable {
     private final Writer writer;
     private final BatchReader batches;
     private final BucketNames names;
-    private final Changes changes;
+    private final ChangeDecoder changes;
     private final LoadedFiles loads;
     private final UUID storeId;
     private final UUID branch;
@@ -118,7 +118,7 @@ public final class FeedReader implements AutoCloseable {
         this.writer = writer;
         this.batches = batches;
         this.names = names;
-        this.changes = new Changes(names);
+        this.changes = new ChangeDecoder(names);
         this.loads = loads;
         this.storeId = store.storeId();
         this.branch = store.version().branch();

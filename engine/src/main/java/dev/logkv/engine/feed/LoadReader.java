@@ -123,7 +123,7 @@ final class LoadReader implements AutoCloseable {
             String bucket = names.of(operation.bucket());
             byte[] value = take(operation);
             if (bucket != null) {
-                changes.add(Changes.put(bucket, operation, value));
+                changes.add(ChangeDecoder.put(bucket, operation, value));
             }
             bytes += operation.wholeBytes();
             hasMore = entries.next();
@@ -150,7 +150,7 @@ final class LoadReader implements AutoCloseable {
     /** Counts an entry as read, and returns its value. */
     private byte[] take(Operation operation) throws IOException {
         byte[] value = value(operation);
-        checksum.update(Changes.key(operation));
+        checksum.update(ChangeDecoder.key(operation));
         checksum.update(value);
         count++;
         return value;
@@ -158,7 +158,7 @@ final class LoadReader implements AutoCloseable {
 
     private byte[] value(Operation operation) throws IOException {
         if (!operation.isSeparated()) {
-            return Changes.value(operation);
+            return ChangeDecoder.value(operation);
         }
         long id = ValuePointer.segment(operation.bytes(), operation.valueOffset());
         ValueSegment segment = values.get(id);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** A file of a {@link ReadableDirectory}. */
+/** A file of a {@link SalvageDirectory}. */
 final class ReadableFile implements StoreFile {
 
     /** So much is missing at least where the device refuses to read. */
@@ -14,9 +14,9 @@ final class ReadableFile implements StoreFile {
 
     private final StoreFile file;
     private final boolean isSearched;
-    private final ReadableDirectory.Listener listener;
+    private final SalvageDirectory.Listener listener;
 
-    ReadableFile(StoreFile file, boolean isSearched, ReadableDirectory.Listener listener) {
+    ReadableFile(StoreFile file, boolean isSearched, SalvageDirectory.Listener listener) {
         this.file = file;
         this.isSearched = isSearched;
         this.listener = listener;

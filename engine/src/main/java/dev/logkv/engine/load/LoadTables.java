@@ -16,8 +16,8 @@ import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +55,7 @@ final class LoadTables implements AutoCloseable {
 
     // Guarded by this.
     private final List<TableMeta> tables = new ArrayList<>();
-    private final List<Change.AddSegment> segments = new ArrayList<>();
+    private final List<VersionChange.AddSegment> segments = new ArrayList<>();
 
     /** How many entries came out of order, or after one that did. Of the thread that loads. */
     private long sorted;
@@ -257,7 +257,7 @@ final class LoadTables implements AutoCloseable {
     }
 
     /** Returns the segments that the tables point to. */
-    synchronized List<Change.AddSegment> segments() {
+    synchronized List<VersionChange.AddSegment> segments() {
         Set<Long> needed = new HashSet<>();
         for (TableMeta table : tables()) {
             for (ValueReference reference : table.references()) {
@@ -299,7 +299,7 @@ final class LoadTables implements AutoCloseable {
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
         cleanup.run(() -> delete(tables()));
-        for (Change.AddSegment segment : List.copyOf(segments)) {
+        for (VersionChange.AddSegment segment : List.copyOf(segments)) {
             cleanup.run(() -> tools.directory().delete(SegmentFiles.name(segment.id())));
         }
         cleanup.finish();

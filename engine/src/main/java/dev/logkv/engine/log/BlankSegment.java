@@ -12,14 +12,14 @@ import java.lang.foreign.MemorySegment;
  * @param file open
  * @param bytes the whole file
  * @param arena owns the mapping
- * @param frontier that of the segment which begins here
+ * @param prefaultGuard that of the segment which begins here
  */
 public record BlankSegment(
-        long number, StoreFile file, MemorySegment bytes, Arena arena, Frontier frontier)
+        long number, StoreFile file, MemorySegment bytes, Arena arena, PrefaultGuard prefaultGuard)
         implements AutoCloseable {
 
     BlankSegment(long number, StoreFile file, MemorySegment bytes, Arena arena) {
-        this(number, file, bytes, arena, new Frontier(SegmentHeader.BYTES));
+        this(number, file, bytes, arena, new PrefaultGuard(SegmentHeader.BYTES));
     }
 
     /** Returns the length of the file in bytes. */
@@ -37,13 +37,13 @@ public record BlankSegment(
 
     /** As {@link Segment#touch}, for the writer who begins here soon, or has. */
     public long touch(long from, long to) {
-        return frontier.touch(file, bytes, from, to);
+        return prefaultGuard.touch(file, bytes, from, to);
     }
 
     /** Closes file and mapping; the file stays, and the next recovery finds it. */
     @Override
     public void close() throws IOException {
-        frontier.end();
+        prefaultGuard.end();
         arena.close();
         file.close();
     }

@@ -11,8 +11,8 @@ import java.util.UUID;
 
 /**
  * Opens the log of a store: finds its segments, has them {@linkplain LogInspection inspected}, and
- * {@linkplain LogMending mended} where a crash has torn them. May itself stop at any point and be
- * run again.
+ * {@linkplain TornTailRepair mended} where a crash has torn them. May itself stop at any point and
+ * be run again.
  *
  * <p>Segments before the {@link LogAnchor} are not looked at: whatever is in them is in tables. A
  * segment that another directory has too is replaced by a copy first, see {@link LinkedSegments}.
@@ -111,7 +111,7 @@ public final class LogRecovery {
             }
             LogInspection inspection =
                     LogInspection.of(images, first.storeId(), LogAnchor.at(first), sink);
-            return new LogMending(directory, images, inspection, first, sink).mend(obsolete);
+            return new TornTailRepair(directory, images, inspection, first, sink).mend(obsolete);
         } catch (Throwable failure) {
             for (SegmentImage image : images) {
                 Cleanup.after(failure, image::close);

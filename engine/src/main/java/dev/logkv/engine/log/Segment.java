@@ -45,9 +45,9 @@ public final class Segment {
     private final long firstSequence;
     private final long createdMillis;
 
-    private final Frontier frontier;
+    private final PrefaultGuard prefaultGuard;
 
-    /** What {@link #frontier} leaves to the writer. */
+    /** What {@link #prefaultGuard} leaves to the writer. */
     private long takenBytes;
 
     /** Where the next record goes. Written under the write lock, read by statistics at any time. */
@@ -83,7 +83,7 @@ public final class Segment {
             StoreFile file,
             MemorySegment bytes,
             Arena arena,
-            Frontier frontier,
+            PrefaultGuard prefaultGuard,
             long usedBytes,
             int lastChecksum,
             long lastTimeDelta) {
@@ -96,7 +96,7 @@ public final class Segment {
         this.firstSequence = header.firstSequence();
         this.createdMillis = header.createdMillis();
         this.usedBytes = usedBytes;
-        this.frontier = frontier;
+        this.prefaultGuard = prefaultGuard;
         this.takenBytes = usedBytes;
         this.lastChecksum = lastChecksum;
         this.lastTimeDelta = lastTimeDelta;
@@ -112,7 +112,7 @@ public final class Segment {
                 blank.file(),
                 blank.bytes(),
                 blank.arena(),
-                blank.frontier(),
+                blank.prefaultGuard(),
                 SegmentHeader.BYTES,
                 checksum,
                 0);
@@ -130,7 +130,7 @@ public final class Segment {
                 file,
                 bytes,
                 arena,
-                new Frontier(scanned.end()),
+                new PrefaultGuard(scanned.end()),
                 scanned.end(),
                 scanned.lastChecksum(),
                 scanned.lastTimeDelta());
@@ -230,7 +230,7 @@ public final class Segment {
         long length = record.recordBytes();
         int markBytes = endMarkBytes(offset + length);
         if (offset + length + markBytes > takenBytes) {
-            takenBytes = frontier.take(offset + length + markBytes);
+            takenBytes = prefaultGuard.take(offset + length + markBytes);
         }
         boolean isMapped = target == bytes;
         if (isMapped) {
@@ -311,7 +311,7 @@ public final class Segment {
      * @return where to go on
      */
     public long touch(long from, long to) {
-        return frontier.touch(file, bytes, from, to);
+        return prefaultGuard.touch(file, bytes, from, to);
     }
 
     /** See {@link Log#tryRoom}. */
@@ -477,7 +477,7 @@ public final class Segment {
     }
 
     private void closeFiles() throws IOException {
-        frontier.end();
+        prefaultGuard.end();
         try (SyncedOutput _ = synced) {
             synced = null;
             file.close();

@@ -87,7 +87,7 @@ public final class ReadPath {
     }
 
     /** Keeps a view for whoever reads at an older number, while others may replace it. */
-    public final class Moment implements AutoCloseable {
+    public final class PinnedView implements AutoCloseable {
 
         private final View view = state.pin();
         private final ReadPath path = new ReadPath(ReadPath.this, state.stayingAt(view), null);
@@ -199,10 +199,10 @@ public final class ReadPath {
             long visible = visible(sequence);
             List<byte @Nullable []> values = new ArrayList<>(keys.size());
             byte[][] all = keys.toArray(byte[][]::new);
-            ReadAhead ahead =
-                    new ReadAhead(view, bucket, hashSeed, Math.min(ReadAhead.KEYS, all.length));
-            for (int from = 0; from < all.length; from += ReadAhead.KEYS) {
-                int count = Math.min(ReadAhead.KEYS, all.length - from);
+            MultiGet ahead =
+                    new MultiGet(view, bucket, hashSeed, Math.min(MultiGet.KEYS, all.length));
+            for (int from = 0; from < all.length; from += MultiGet.KEYS) {
+                int count = Math.min(MultiGet.KEYS, all.length - from);
                 ahead.look(all, from, count);
                 for (int i = 0; i < count; i++) {
                     byte[] key = all[from + i];

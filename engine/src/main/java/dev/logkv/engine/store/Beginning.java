@@ -15,7 +15,7 @@ record Beginning(
         Snapshots.Held held,
         ReadPath readPath,
         SkipHints hints,
-        ReadPath.@Nullable Moment moment) {
+        ReadPath.@Nullable PinnedView pinned) {
 
     static Beginning ofSnapshot(StoreParts parts) {
         return of(parts, Snapshots::take);
@@ -31,18 +31,18 @@ record Beginning(
             return of(parts, taking, null);
         }
         synchronized (snapshots) { // nobody replaces the view between the two
-            return of(parts, taking, parts.readPath().new Moment());
+            return of(parts, taking, parts.readPath().new PinnedView());
         }
     }
 
     private static Beginning of(
             StoreParts parts,
             Function<Snapshots, Snapshots.Held> taking,
-            ReadPath.@Nullable Moment moment) {
+            ReadPath.@Nullable PinnedView pinned) {
         SkipHints hints = parts.state().view().hints().fork(); // before the sequence number
-        ReadPath path = (moment == null ? parts.readPath() : moment.path()).with(hints);
+        ReadPath path = (pinned == null ? parts.readPath() : pinned.path()).with(hints);
         return new Beginning(
-                parts.snapshots(), taking.apply(parts.snapshots()), path, hints, moment);
+                parts.snapshots(), taking.apply(parts.snapshots()), path, hints, pinned);
     }
 
     long sequence() {
@@ -58,8 +58,8 @@ record Beginning(
     void end() {
         snapshots.release(held);
         hints.close();
-        if (moment != null) {
-            moment.close();
+        if (pinned != null) {
+            pinned.close();
         }
     }
 }

@@ -152,10 +152,10 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     private Checkpoint copy(Path directory) throws Exception {
-        try (Checkpointer.Moment moment = parts.checkpointer().begin()) {
+        try (Checkpointer.PinnedState pinned = parts.checkpointer().begin()) {
             return parts.environment()
                     .scheduler()
-                    .call("checkpoint", () -> parts.checkpointer().copy(moment, directory));
+                    .call("checkpoint", () -> parts.checkpointer().copy(pinned, directory));
         }
     }
 

@@ -13,7 +13,7 @@ import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.RecoveredLog;
 import dev.logkv.engine.log.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
-import dev.logkv.engine.read.Changes;
+import dev.logkv.engine.read.ConflictChecker;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.PointReads;
@@ -28,22 +28,22 @@ import dev.logkv.engine.task.RetryPolicy;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Supervisor;
+import dev.logkv.engine.tree.CompactionContext;
 import dev.logkv.engine.tree.CompactionTask;
+import dev.logkv.engine.tree.DiskBudget;
 import dev.logkv.engine.tree.FlushTask;
 import dev.logkv.engine.tree.LoadInstaller;
-import dev.logkv.engine.tree.Room;
 import dev.logkv.engine.tree.TableSet;
-import dev.logkv.engine.tree.Upkeep;
 import dev.logkv.engine.version.Manifest;
 import dev.logkv.engine.write.ActiveSegment;
 import dev.logkv.engine.write.Appender;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.IndexRebuilder;
-import dev.logkv.engine.write.PagesAhead;
-import dev.logkv.engine.write.Precedence;
+import dev.logkv.engine.write.PagePrefaulter;
 import dev.logkv.engine.write.Reclaimer;
 import dev.logkv.engine.write.SegmentSupply;
 import dev.logkv.engine.write.SpaceWait;
+import dev.logkv.engine.write.StarvationGuard;
 import dev.logkv.engine.write.Throttle;
 import dev.logkv.engine.write.WriteLock;
 import dev.logkv.engine.write.WritePath;
@@ -141,7 +141,7 @@ final class StoreAssembly {
         ValueSettings valueSettings = ValueSettings.of(options);
         TreeTools tools =
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
-        Room room = new Room(directory, options, tables, state, tools, finished);
+        DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
         Throttle throttle =
                 new Throttle(
@@ -160,7 +160,7 @@ final class StoreAssembly {
                         finished,
                         scheduler,
                         environment.memory(),
-                        room,
+                        diskBudget,
                         spaceWait,
                         toSupply,
                         measures,
@@ -186,7 +186,7 @@ final class StoreAssembly {
                         manifest.hashSeed(),
                         valueSettings.separatedFrom(),
                         toRebuild);
-        Precedence precedence = new Precedence(scheduler, measures);
+        StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures);
         WriteLock writeLock = new WriteLock();
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveSegment active =
@@ -220,7 +220,7 @@ final class StoreAssembly {
                         reclaimer,
                         throttle,
                         spaceWait,
-                        precedence,
+                        starvationGuard,
                         environment.clock(),
                         measures);
         GroupCommit groupCommit =
@@ -229,13 +229,13 @@ final class StoreAssembly {
                         scheduler,
                         health,
                         spaceWait,
-                        precedence,
+                        starvationGuard,
                         measures,
                         toSync,
                         syncMillis(options.syncInterval()),
                         finished::isHeld);
-        Upkeep upkeep =
-                new Upkeep(
+        CompactionContext context =
+                new CompactionContext(
                         directory,
                         tables,
                         state,
@@ -243,16 +243,16 @@ final class StoreAssembly {
                         reclaimer,
                         leaks,
                         throttle,
-                        room,
+                        diskBudget,
                         spaceWait,
                         health,
                         scheduler,
                         environment.clock(),
                         measures);
-        FlushTask flush = new FlushTask(upkeep, writePath, active, finished, toFlush, toMerge);
+        FlushTask flush = new FlushTask(context, writePath, active, finished, toFlush, toMerge);
         CompactionTask compaction =
                 new CompactionTask(
-                        upkeep,
+                        context,
                         toMerge,
                         writePath::appendedBytes,
                         active::tidyAtRest,
@@ -286,8 +286,8 @@ final class StoreAssembly {
                                 environment.clock(),
                                 measures,
                                 manifest.hashSeed()),
-                        new Changes(state, health, manifest.hashSeed()),
-                        precedence,
+                        new ConflictChecker(state, health, manifest.hashSeed()),
+                        starvationGuard,
                         new Transacting(),
                         writePath,
                         active,
@@ -310,26 +310,27 @@ final class StoreAssembly {
                                 health,
                                 writePath,
                                 groupCommit),
-                        loads(upkeep, flush, active, measures),
+                        loads(context, flush, active, measures),
                         supervisor(supply, rebuilder, groupCommit),
                         measures);
         if (forReading) {
             health.openForReading();
             parts.supervisor().supervise("reclaim", reclaimer, toReclaim);
         } else {
-            start(parts, rebuilder, new PagesAhead(log, supply, scheduler));
+            start(parts, rebuilder, new PagePrefaulter(log, supply, scheduler));
         }
         return parts;
     }
 
-    private Loads loads(Upkeep upkeep, FlushTask flush, ActiveSegment active, Measures measures) {
+    private Loads loads(
+            CompactionContext context, FlushTask flush, ActiveSegment active, Measures measures) {
         return new Loads(
                 environment.scheduler(),
                 environment.memory(),
                 environment.clock(),
-                upkeep.state(),
+                context.state(),
                 health,
-                new LoadInstaller(upkeep, flush, active, finished, loaded),
+                new LoadInstaller(context, flush, active, finished, loaded),
                 measures,
                 options.memoryBudget());
     }
@@ -356,7 +357,7 @@ final class StoreAssembly {
                 });
     }
 
-    private void start(StoreParts parts, IndexRebuilder rebuilder, PagesAhead pages) {
+    private void start(StoreParts parts, IndexRebuilder rebuilder, PagePrefaulter pages) {
         Supervisor supervisor = parts.supervisor();
         supervisor.supervise("segment-supply", parts.supply(), toSupply);
         supervisor.supervise(

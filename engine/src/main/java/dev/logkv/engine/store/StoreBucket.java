@@ -19,7 +19,7 @@ import dev.logkv.engine.task.Events;
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.Mutation;
-import dev.logkv.engine.write.Precedence;
+import dev.logkv.engine.write.StarvationGuard;
 import dev.logkv.engine.write.Take;
 import dev.logkv.engine.write.Update;
 import dev.logkv.engine.write.WritePath;
@@ -47,7 +47,7 @@ class StoreBucket implements Bucket {
     private final ReadPath readPath;
     private final Transacting transacting;
     private final Transactions transactions;
-    private final Precedence precedence;
+    private final StarvationGuard starvationGuard;
     private final Events events;
     private final Loads loads;
     private final InstantSource clock;
@@ -67,7 +67,7 @@ class StoreBucket implements Bucket {
         this.readPath = parts.readPath();
         this.transacting = parts.transacting();
         this.transactions = new Transactions(parts);
-        this.precedence = parts.precedence();
+        this.starvationGuard = parts.starvationGuard();
         this.events = parts.events();
         this.loads = parts.loads();
         this.clock = parts.environment().clock();
@@ -364,7 +364,7 @@ class StoreBucket implements Bucket {
     @Override
     public <K, V> ConcurrentNavigableMap<K, V> asMap(
             KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
-        return new BucketMap<>(new StoreSource(this, expiry, precedence), keys, values);
+        return new BucketMap<>(new StoreSource(this, expiry, starvationGuard), keys, values);
     }
 
     /** Removes an entry if it is unchanged and still the first of a range. */

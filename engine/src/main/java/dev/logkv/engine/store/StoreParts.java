@@ -7,7 +7,7 @@ import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.log.FinishedSegments;
 import dev.logkv.engine.log.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
-import dev.logkv.engine.read.Changes;
+import dev.logkv.engine.read.ConflictChecker;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.PointReads;
@@ -21,10 +21,10 @@ import dev.logkv.engine.tree.FlushTask;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.write.ActiveSegment;
 import dev.logkv.engine.write.GroupCommit;
-import dev.logkv.engine.write.Precedence;
 import dev.logkv.engine.write.Reclaimer;
 import dev.logkv.engine.write.SegmentSupply;
 import dev.logkv.engine.write.SpaceWait;
+import dev.logkv.engine.write.StarvationGuard;
 import dev.logkv.engine.write.Throttle;
 import dev.logkv.engine.write.WritePath;
 
@@ -42,8 +42,8 @@ record StoreParts(
         Leaks leaks,
         PointReads reads,
         ReadPath readPath,
-        Changes changes,
-        Precedence precedence,
+        ConflictChecker changes,
+        StarvationGuard starvationGuard,
         Transacting transacting,
         WritePath writePath,
         ActiveSegment active,

@@ -5,7 +5,7 @@ import dev.logkv.Range;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.typed.BucketSource;
-import dev.logkv.engine.write.Precedence;
+import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.BooleanSupplier;
 
 /** A store's own bucket as the source of a map, with the engine's support for queues. */
@@ -15,12 +15,12 @@ final class StoreSource extends BucketSource {
     private static final int ATTEMPTS = 2;
 
     private final StoreBucket bucket;
-    private final Precedence precedence;
+    private final StarvationGuard starvationGuard;
 
-    StoreSource(StoreBucket bucket, Expiry expiry, Precedence precedence) {
+    StoreSource(StoreBucket bucket, Expiry expiry, StarvationGuard starvationGuard) {
         super(bucket, expiry);
         this.bucket = bucket;
-        this.precedence = precedence;
+        this.starvationGuard = starvationGuard;
     }
 
     @Override
@@ -36,7 +36,7 @@ final class StoreSource extends BucketSource {
             KeyRange keys = KeyRange.of(bucket.id(), range);
             ReadSet reads = new ReadSet();
             reads.add(keys.first(), keys.end());
-            try (Precedence.Turn _ = precedence.begin(reads)) {
+            try (StarvationGuard.Turn _ = starvationGuard.begin(reads)) {
                 isDone = succeeds(attempt);
             }
         }

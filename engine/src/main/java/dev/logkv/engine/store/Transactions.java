@@ -7,14 +7,14 @@ import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.store.Transacting.CallbackKind;
-import dev.logkv.engine.write.Precedence;
+import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs transactions again that have conflicted. The first attempts follow each other at once,
  * because whoever was faster is done; then they come after a pause. After {@value #ATTEMPTS} in
- * vain the transaction is given {@link Precedence}.
+ * vain the transaction is given {@link StarvationGuard}.
  */
 final class Transactions {
 
@@ -66,7 +66,7 @@ final class Transactions {
                 checkOwn(e, transaction);
             }
             if (attempt == ATTEMPTS) {
-                return runWithPrecedence(callback, body, durability, transaction.reads());
+                return runWithPriority(callback, body, durability, transaction.reads());
             }
             if (attempt >= AT_ONCE) {
                 parts.environment().scheduler().pause(PAUSE_NANOS << (attempt - AT_ONCE));
@@ -74,10 +74,10 @@ final class Transactions {
         }
     }
 
-    private <T extends @Nullable Object, X extends Exception> T runWithPrecedence(
+    private <T extends @Nullable Object, X extends Exception> T runWithPriority(
             CallbackKind callback, Attempt<T, X> body, Durability durability, ReadSet reads)
             throws X {
-        try (Precedence.Turn turn = parts.precedence().begin(reads)) {
+        try (StarvationGuard.Turn turn = parts.starvationGuard().begin(reads)) {
             while (true) {
                 StoreTransaction transaction = new StoreTransaction(parts, false);
                 try {

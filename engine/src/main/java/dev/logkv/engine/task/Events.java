@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Neither is called on the thread that met the event. That thread may hold the write lock, or
  * somebody may wait for it who has what the listener needs: a class that opens its store while it
  * is being initialized, or {@link System#exit}, which waits for a hook that closes the store. So
- * the listener has a {@link Courier} of its own, and so has the log.
+ * the listener has a {@link CallbackDispatcher} of its own, and so has the log.
  *
  * <p>May be used by many threads.
  */
@@ -29,7 +29,7 @@ public final class Events {
     private final Scheduler scheduler;
     private final long awaitMillis;
     private final SystemLog log;
-    private final Courier<Event> events;
+    private final CallbackDispatcher<Event> events;
 
     /**
      * @param listener the user's; what it throws is logged and ignored
@@ -45,7 +45,7 @@ public final class Events {
         this.scheduler = scheduler;
         this.awaitMillis = awaitMillis;
         this.log = new SystemLog(scheduler);
-        this.events = new Courier<>(scheduler, "events", this::tell);
+        this.events = new CallbackDispatcher<>(scheduler, "events", this::tell);
     }
 
     /** Has an event logged and the listener told. Never throws, and waits for neither. */

@@ -18,13 +18,13 @@ final class SystemLog {
 
     private record Line(Level level, Supplier<String> message, @Nullable Throwable cause) {}
 
-    private final Courier<Line> lines;
+    private final CallbackDispatcher<Line> lines;
 
     /** How many lines were said to be missing. Only for the courier. */
     private long missing;
 
     SystemLog(Scheduler scheduler) {
-        this.lines = new Courier<>(scheduler, "log", this::write);
+        this.lines = new CallbackDispatcher<>(scheduler, "log", this::write);
     }
 
     /**

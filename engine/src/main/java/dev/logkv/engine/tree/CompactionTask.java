@@ -4,9 +4,9 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Backlog;
 import dev.logkv.engine.compaction.HiddenTables;
-import dev.logkv.engine.compaction.Moment;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Picker;
+import dev.logkv.engine.compaction.PickerInput;
 import dev.logkv.engine.compaction.Plan;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.compaction.Progress;
@@ -44,7 +44,7 @@ public final class CompactionTask implements Task {
     /** When to look again whether a writer has left something to flush. */
     private static final long SOON_MILLIS = 5;
 
-    private final Upkeep upkeep;
+    private final CompactionContext context;
     private final Signal signal;
     private final LongSupplier appendedBytes;
     private final LongUnaryOperator atRest;
@@ -91,27 +91,27 @@ public final class CompactionTask implements Task {
      *     or when a flush would clear a corrupt file; true if there may be soon
      */
     public CompactionTask(
-            Upkeep upkeep,
+            CompactionContext context,
             Signal signal,
             LongSupplier appendedBytes,
             LongUnaryOperator atRest,
             BooleanSupplier flushForSpace) {
-        this.upkeep = upkeep;
+        this.context = context;
         this.signal = signal;
         this.appendedBytes = appendedBytes;
         this.atRest = atRest;
         this.flushForSpace = flushForSpace;
-        this.lastSequence = upkeep.state().visibleSequence();
-        this.changedMillis = upkeep.scheduler().millis();
+        this.lastSequence = context.state().visibleSequence();
+        this.changedMillis = context.scheduler().millis();
         this.secondMillis = changedMillis;
         this.secondBytes = appendedBytes.getAsLong();
-        this.containment = new Containment(upkeep);
-        this.scrub = new Scrub(upkeep.tables());
-        upkeep.health().onCorruption(this::suspect);
+        this.containment = new Containment(context);
+        this.scrub = new Scrub(context.tables());
+        context.health().onCorruption(this::suspect);
     }
 
     private void suspect(LogKVException.Corruption cause) {
-        if (upkeep.tables().corruptFiles().suspect(cause)) {
+        if (context.tables().corruptFiles().suspect(cause)) {
             signal.send();
         }
     }
@@ -135,13 +135,13 @@ public final class CompactionTask implements Task {
             requests.set(number);
         }
         signal.send();
-        Faults.await(upkeep.scheduler(), done);
+        Faults.await(context.scheduler(), done);
     }
 
     /** {@inheritDoc} One step in each run, so that others get their turn in between. */
     @Override
     public long run() throws IOException {
-        if (!upkeep.isWanted()) {
+        if (!context.isWanted()) {
             return Scheduler.UNTIL_WOKEN;
         }
         try {
@@ -166,25 +166,25 @@ public final class CompactionTask implements Task {
     }
 
     private long step() throws IOException {
-        upkeep.show();
-        upkeep.leaks().look();
-        upkeep.tables().lookAtMemory();
+        context.show();
+        context.leaks().look();
+        context.tables().lookAtMemory();
         long asked = requests.get(); // before the version: a later request may mean a later one
-        boolean isShort = !upkeep.room().makeRoom();
-        long free = upkeep.freeBytes();
+        boolean isShort = !context.diskBudget().makeRoom();
+        long free = context.freeBytes();
         idle = isIdle();
         boolean tidy = isCalm() || idle;
-        Version version = upkeep.tables().version();
-        long[] snapshots = upkeep.snapshots().sequences();
-        long now = upkeep.snapshots().expiryMillis(upkeep.clock());
+        Version version = context.tables().version();
+        long[] snapshots = context.snapshots().sequences();
+        long now = context.snapshots().expiryMillis(context.clock());
         if (backlog == null && asked > backlogRequest) {
             backlog = Backlog.of(version);
             backlogRequest = asked;
             scrub.begin(version);
         }
-        long wanted = upkeep.spaceWait().wantedBytes();
-        Moment moment =
-                new Moment(
+        long wanted = context.spaceWait().wantedBytes();
+        PickerInput input =
+                new PickerInput(
                         snapshots[0],
                         now,
                         tidy || wanted > 0 || isShort,
@@ -193,29 +193,29 @@ public final class CompactionTask implements Task {
                         wanted,
                         recentScans.count(
                                 version.log().number(),
-                                upkeep.measures().scans().latency().count()));
-        TreeTools tools = upkeep.room().tools();
+                                context.measures().scans().latency().count()));
+        TreeTools tools = context.diskBudget().tools();
         CorruptFiles.Known corrupt = containment.update(version);
         if (containment.announce()) {
             var _ = flushForSpace.getAsBoolean();
         }
-        Progress progress = upkeep.progress();
-        StepContext context =
+        Progress progress = context.progress();
+        StepContext step =
                 new StepContext(
                         tools,
                         version,
-                        upkeep.tables(),
+                        context.tables(),
                         snapshots,
                         now,
                         free,
                         corrupt.segments(),
                         progress);
         try {
-            long next = step(context, moment, asked, tidy);
+            long next = step(step, input, asked, tidy);
             // Nothing wakes this task when a lost range is deleted.
             return corrupt.isEmpty() ? next : Math.min(next, IDLE_MILLIS);
         } catch (IOException e) {
-            if (upkeep.isSpaceLow(
+            if (context.isSpaceLow(
                     e, Math.max(tools.shape().stepBytes(), progress.writtenBytes()))) {
                 return awaitSpace();
             }
@@ -223,54 +223,53 @@ public final class CompactionTask implements Task {
         }
     }
 
-    private long step(StepContext context, Moment moment, long asked, boolean tidy)
+    private long step(StepContext step, PickerInput input, long asked, boolean tidy)
             throws IOException {
-        Version version = containment.forPicker(context.version());
+        Version version = containment.forPicker(step.version());
         List<TableOfRun> hidden =
-                HiddenTables.of(version, upkeep.tables(), moment.oldestSnapshot());
+                HiddenTables.of(version, context.tables(), input.oldestSnapshot());
         if (!hidden.isEmpty()) {
-            return execute(new Plan.Drop(hidden), context);
+            return execute(new Plan.Drop(hidden), step);
         }
         if (containment.isNeeded(version)) {
-            if (!prepareEdit(context)) {
+            if (!prepareEdit(step)) {
                 return awaitSpace();
             }
-            if (install(containment.isolate(context))) {
-                backlog = backlog == null ? null : Backlog.of(upkeep.tables().version());
+            if (install(containment.isolate(step))) {
+                backlog = backlog == null ? null : Backlog.of(context.tables().version());
                 return AT_ONCE;
             }
         }
-        Picker picker = context.tools().picker();
-        Plan plan = picker.pick(version, moment);
+        Picker picker = step.tools().picker();
+        Plan plan = picker.pick(version, input);
         boolean nothing = plan instanceof Plan.Nothing;
         boolean stuck = nothing || plan instanceof Plan.AwaitSpace;
-        if (backlog != null && (nothing || picker.isSettled(version, moment))) {
-            if (install(containment.trim(context, backlogRequest))) {
+        if (backlog != null && (nothing || picker.isSettled(version, input))) {
+            if (install(containment.trim(step, backlogRequest))) {
                 return AT_ONCE;
             }
             if (scrub.step()) {
-                return stuck ? AT_ONCE : execute(plan, context); // new writes still need merges
+                return stuck ? AT_ONCE : execute(plan, step); // new writes still need merges
             }
             backlog = null;
             waiters.finish(number -> number <= backlogRequest, scrub.failure());
         }
-        if ((nothing && asked > backlogRequest)
-                || (stuck && install(containment.trim(context, 0)))) {
+        if ((nothing && asked > backlogRequest) || (stuck && install(containment.trim(step, 0)))) {
             return AT_ONCE;
         }
-        if (moment.wantedBytes() > 0 && stuck) {
-            if (upkeep.state().view().hasSealed() || flushForSpace.getAsBoolean()) {
+        if (input.wantedBytes() > 0 && stuck) {
+            if (context.state().view().hasSealed() || flushForSpace.getAsBoolean()) {
                 return SOON_MILLIS;
             }
-            upkeep.spaceWait().exhausted();
+            context.spaceWait().exhausted();
         }
         if (nothing && tidy) {
             long next =
                     Math.min(
-                            untilNextExpiry(version, upkeep.clock().millis()),
-                            atRest.applyAsLong(upkeep.scheduler().millis() - changedMillis));
+                            untilNextExpiry(version, context.clock().millis()),
+                            atRest.applyAsLong(context.scheduler().millis() - changedMillis));
             // After atRest, from which on a range deletion wakes this task.
-            if (deletions.isWorthAFlush(upkeep.state(), version, upkeep.tables())) {
+            if (deletions.isWorthAFlush(context.state(), version, context.tables())) {
                 return flushForSpace.getAsBoolean() ? SOON_MILLIS : IDLE_MILLIS;
             }
             return idle ? next : Math.min(next, IDLE_MILLIS);
@@ -278,47 +277,47 @@ public final class CompactionTask implements Task {
         if (nothing) {
             return IDLE_MILLIS;
         }
-        return execute(plan, context);
+        return execute(plan, step);
     }
 
-    private long execute(Plan plan, StepContext context) throws IOException {
-        if (plan instanceof Plan.AwaitSpace || !prepareEdit(context)) {
+    private long execute(Plan plan, StepContext step) throws IOException {
+        if (plan instanceof Plan.AwaitSpace || !prepareEdit(step)) {
             return awaitSpace();
         }
-        Recorded event = upkeep.measures().merge(plan.getClass().getSimpleName());
+        Recorded event = context.measures().merge(plan.getClass().getSimpleName());
         Outcome outcome =
-                context.tools()
+                step.tools()
                         .compactor()
                         .execute(
                                 plan,
-                                context.version(),
-                                context.files(),
-                                context.snapshots(),
-                                context.nowMillis(),
-                                context.progress());
+                                step.version(),
+                                step.files(),
+                                step.snapshots(),
+                                step.nowMillis(),
+                                step.progress());
         if (outcome != null) {
             install(outcome);
             backlog = backlog == null ? null : backlog.after(plan, outcome);
-            event.ended(Upkeep.bytes(outcome), outcome.tables().size());
+            event.ended(CompactionContext.bytes(outcome), outcome.tables().size());
         }
         return AT_ONCE;
     }
 
     /** Cleans up after a failed edit; returns false if there is no space for the next one. */
-    private boolean prepareEdit(StepContext context) throws IOException {
-        if (context.freeBytes() < upkeep.tables().editBytes()) {
+    private boolean prepareEdit(StepContext step) throws IOException {
+        if (step.freeBytes() < context.tables().editBytes()) {
             return false;
         }
-        upkeep.tables().settle();
+        context.tables().settle();
         return true;
     }
 
     /** Installs the outcome of a step; returns whether there is one. */
     private boolean install(@Nullable Outcome outcome) throws IOException {
         if (outcome != null) {
-            upkeep.install(outcome);
+            context.install(outcome);
             steps.incrementAndGet();
-            writtenBytes.addAndGet(Upkeep.bytes(outcome));
+            writtenBytes.addAndGet(CompactionContext.bytes(outcome));
         }
         return outcome != null;
     }
@@ -334,16 +333,16 @@ public final class CompactionTask implements Task {
     private long awaitSpace() throws IOException {
         backlog = null;
         backlogRequest = requests.get(); // they all fail
-        waiters.fail(upkeep.outOfSpace("a merge"));
-        if (!upkeep.state().view().hasSealed()) {
-            upkeep.spaceWait().exhausted();
+        waiters.fail(context.outOfSpace("a merge"));
+        if (!context.state().view().hasSealed()) {
+            context.spaceWait().exhausted();
         }
-        return Upkeep.SPACE_RETRY_MILLIS;
+        return CompactionContext.SPACE_RETRY_MILLIS;
     }
 
     private boolean isIdle() {
-        long sequence = upkeep.state().visibleSequence();
-        long now = upkeep.scheduler().millis();
+        long sequence = context.state().visibleSequence();
+        long now = context.scheduler().millis();
         if (sequence != lastSequence) {
             lastSequence = sequence;
             changedMillis = now;
@@ -353,7 +352,7 @@ public final class CompactionTask implements Task {
 
     private boolean isCalm() {
         long bytes = appendedBytes.getAsLong();
-        long now = upkeep.scheduler().millis();
+        long now = context.scheduler().millis();
         boolean little = bytes - secondBytes <= LITTLE_BYTES;
         if (!little || now - secondMillis >= IDLE_MILLIS) {
             calm = little;

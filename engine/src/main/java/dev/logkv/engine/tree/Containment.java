@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Containment {
 
-    private final Upkeep upkeep;
+    private final CompactionContext context;
     private final CorruptFiles files;
     private final Set<String> announced = new HashSet<>();
 
@@ -44,19 +44,19 @@ final class Containment {
 
     private CorruptFiles.Known known = CorruptFiles.Known.NONE;
 
-    Containment(Upkeep upkeep) {
-        this.upkeep = upkeep;
-        this.files = upkeep.tables().corruptFiles();
+    Containment(CompactionContext context) {
+        this.context = context;
+        this.files = context.tables().corruptFiles();
     }
 
     /** Examines what was reported since the last step; returns the corrupt files of a version. */
     CorruptFiles.Known update(Version version) {
-        files.retain(upkeep.tables());
+        files.retain(context.tables());
         CorruptFiles.Known before = known;
-        known = files.examine(version, upkeep.tables()::table);
+        known = files.examine(version, context.tables()::table);
         for (long id : known.segments().keySet()) {
-            if (!before.segments().containsKey(id) && upkeep.tables().listsSegment(id)) {
-                upkeep.tables().segment(id).distrust();
+            if (!before.segments().containsKey(id) && context.tables().listsSegment(id)) {
+                context.tables().segment(id).distrust();
             }
         }
         return known;
@@ -66,7 +66,7 @@ final class Containment {
     boolean contain(LogKVException.Corruption cause) {
         CorruptFiles.Known before = known;
         files.suspectAgain(cause);
-        update(upkeep.tables().version());
+        update(context.tables().version());
         return !before.segments().keySet().containsAll(known.segments().keySet())
                 || known.tables().entrySet().stream()
                         .anyMatch(
@@ -80,13 +80,13 @@ final class Containment {
         if (known.isEmpty()) {
             return false;
         }
-        View view = upkeep.state().pin();
+        View view = context.state().pin();
         try {
             List<CorruptFiles.Finding> findings = files.findings(view);
             findings.forEach(finding -> announce(finding.file()));
             return !view.hasSealed() && findings.stream().anyMatch(CorruptFiles.Finding::isDeleted);
         } finally {
-            upkeep.state().unpin(view);
+            context.state().unpin(view);
         }
     }
 
@@ -95,7 +95,7 @@ final class Containment {
             String problem =
                     file.problem()
                             + "; the store stays writable. If its stats list key ranges for this file, delete them to clear it";
-            upkeep.health()
+            context.health()
                     .report(
                             new Event.TaskFailed(
                                     "compaction",
@@ -131,32 +131,32 @@ final class Containment {
     }
 
     /** Runs a step that must come before the picker's; returns null if there is none. */
-    @Nullable Outcome isolate(StepContext context) throws IOException {
-        Version version = context.version();
-        LostRanges lost = new LostRanges(version, upkeep.tables()::table);
+    @Nullable Outcome isolate(StepContext step) throws IOException {
+        Version version = step.version();
+        LostRanges lost = new LostRanges(version, context.tables()::table);
         for (Run run : version.runs()) {
             for (TableMeta meta : run.tables()) {
-                Outcome outcome = clear(context, lost, run, meta);
+                Outcome outcome = clear(step, lost, run, meta);
                 if (outcome != null) {
                     return outcome;
                 }
             }
         }
-        return Quarantine.arrange(version, known.tables().keySet(), context.tools());
+        return Quarantine.arrange(version, known.tables().keySet(), step.tools());
     }
 
-    private @Nullable Outcome clear(StepContext context, LostRanges lost, Run run, TableMeta meta)
+    private @Nullable Outcome clear(StepContext step, LostRanges lost, Run run, TableMeta meta)
             throws IOException {
-        TableRewriter rewriter = new TableRewriter(context, run, meta);
+        TableRewriter rewriter = new TableRewriter(step, run, meta);
         CorruptTable corrupt = known.tables().get(meta.number());
         if (corrupt == null) {
             return rewriter.releasesCorruptSegment() ? rewriter.rewrite() : null;
         }
         known.segments()
                 .values()
-                .forEach(segment -> segment.verifyValuesOf(meta, corrupt, context.files()));
+                .forEach(segment -> segment.verifyValuesOf(meta, corrupt, step.files()));
         try {
-            if (!lost.of(corrupt, run, meta, context.snapshots()[0]).isEmpty()) {
+            if (!lost.of(corrupt, run, meta, step.snapshots()[0]).isEmpty()) {
                 return null;
             }
         } catch (LogKVException.Corruption inCatalog) {
@@ -172,9 +172,9 @@ final class Containment {
      *
      * @param request the number of a request to reclaim everything, or 0 to do only what pays
      */
-    @Nullable Outcome trim(StepContext context, long request) throws IOException {
-        Version version = context.version();
-        boolean isSpaceWanted = upkeep.spaceWait().wantedBytes() > 0;
+    @Nullable Outcome trim(StepContext step, long request) throws IOException {
+        Version version = step.version();
+        boolean isSpaceWanted = context.spaceWait().wantedBytes() > 0;
         boolean isDue = version.log().number() != passLog || (isSpaceWanted && !isPassForSpace);
         if (request > passRequest || (request == 0 && isDue)) {
             isPassForSpace = isSpaceWanted;
@@ -186,7 +186,7 @@ final class Containment {
         for (Run run : Quarantine.runs(version)) {
             for (TableMeta meta : run.tables()) {
                 if (untrimmed.remove(meta.number()) && !known.tables().containsKey(meta.number())) {
-                    TableRewriter rewriter = new TableRewriter(context, run, meta);
+                    TableRewriter rewriter = new TableRewriter(step, run, meta);
                     boolean pays =
                             request > 0
                                     ? rewriter.hasDeadEntry()

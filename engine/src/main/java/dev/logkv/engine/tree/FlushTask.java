@@ -41,7 +41,7 @@ public final class FlushTask implements Task {
      */
     private static final long TRUSTED_MILLIS = 10_000;
 
-    private final Upkeep upkeep;
+    private final CompactionContext context;
     private final WritePath writePath;
     private final ActiveSegment active;
     private final FinishedSegments finished;
@@ -60,13 +60,13 @@ public final class FlushTask implements Task {
      * @param merges sent when there is a new table
      */
     public FlushTask(
-            Upkeep upkeep,
+            CompactionContext context,
             WritePath writePath,
             ActiveSegment active,
             FinishedSegments finished,
             Signal signal,
             Signal merges) {
-        this.upkeep = upkeep;
+        this.context = context;
         this.writePath = writePath;
         this.active = active;
         this.finished = finished;
@@ -78,45 +78,45 @@ public final class FlushTask implements Task {
     public void flush() {
         CompletableFuture<@Nullable Void> reached = waiters.await(active.seal());
         signal.send();
-        Faults.await(upkeep.scheduler(), reached);
+        Faults.await(context.scheduler(), reached);
     }
 
     @Override
     public long run() throws IOException {
-        upkeep.show();
-        View view = upkeep.state().view();
-        while (view.hasSealed() && upkeep.isWanted()) {
-            if (!upkeep.room().hasSpaceToFlush(view.oldestSegment())) {
+        context.show();
+        View view = context.state().view();
+        while (view.hasSealed() && context.isWanted()) {
+            if (!context.diskBudget().hasSpaceToFlush(view.oldestSegment())) {
                 return awaitSpace();
             }
-            Progress progress = upkeep.progress();
+            Progress progress = context.progress();
             try {
-                upkeep.tables().settle();
+                context.tables().settle();
                 flushOldest(view, progress);
             } catch (IOException e) {
                 long logBytes = view.oldestSegment().usedBytes();
-                if (upkeep.isSpaceLow(e, Math.max(logBytes, progress.writtenBytes()))) {
+                if (context.isSpaceLow(e, Math.max(logBytes, progress.writtenBytes()))) {
                     return awaitSpace();
                 }
                 throw e;
             }
             tell();
-            view = upkeep.state().view();
+            view = context.state().view();
         }
         tell();
         return Scheduler.UNTIL_WOKEN;
     }
 
     private long awaitSpace() throws IOException {
-        LogKVException.OutOfSpace reason = upkeep.outOfSpace("a flush");
-        upkeep.throttle().fail(reason);
-        upkeep.spaceWait().exhausted();
+        LogKVException.OutOfSpace reason = context.outOfSpace("a flush");
+        context.throttle().fail(reason);
+        context.spaceWait().exhausted();
         waiters.fail(reason);
-        return Upkeep.SPACE_RETRY_MILLIS;
+        return CompactionContext.SPACE_RETRY_MILLIS;
     }
 
     private void flushOldest(View view, Progress progress) throws IOException {
-        Recorded event = upkeep.measures().flush();
+        Recorded event = context.measures().flush();
         Memtable memtable = view.oldestMemtable();
         Segment segment = view.oldestSegment();
         SegmentHeader next = view.segmentAfterOldest().header();
@@ -129,8 +129,8 @@ public final class FlushTask implements Task {
                         memtable.longBytes());
         // Others may have taken some of it. It is read in the order of the keys.
         boolean wasEvicted =
-                upkeep.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
-        long ageMillis = Math.abs(upkeep.clock().millis() - segment.header().createdMillis());
+                context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
+        long ageMillis = Math.abs(context.clock().millis() - segment.header().createdMillis());
         if (wasEvicted || ageMillis >= TRUSTED_MILLIS) {
             // The table gets new checksums, which would hide corruption.
             new RecordScanner(segment.bytes(), segment.header(), segment.usedBytes())
@@ -139,16 +139,16 @@ public final class FlushTask implements Task {
         if (source.isDense()) {
             writePath.forceSealed(segment); // before a table points to it
         }
-        long now = upkeep.snapshots().expiryMillis(upkeep.clock());
-        Version version = upkeep.tables().version();
+        long now = context.snapshots().expiryMillis(context.clock());
+        Version version = context.tables().version();
         Retention retention =
                 new Retention(
-                        upkeep.snapshots().sequences(),
+                        context.snapshots().sequences(),
                         now,
                         version.runs().isEmpty(),
                         RangeDeletions.of(memtable.rangeDeletions().between(0, Long.MAX_VALUE)));
         Outcome outcome =
-                upkeep.room()
+                context.diskBudget()
                         .tools()
                         .flusher()
                         .flush(source, version, retention, LogAnchor.at(next), now, progress);
@@ -157,16 +157,16 @@ public final class FlushTask implements Task {
                 writePath.forceSealed(
                         segment); // while it is part of the log, which a crash leaves whole
             }
-            upkeep.install(outcome);
+            context.install(outcome);
             flushes.incrementAndGet();
-            long bytes = Upkeep.bytes(outcome);
+            long bytes = CompactionContext.bytes(outcome);
             writtenBytes.addAndGet(bytes);
             event.ended(bytes, outcome.tables().size());
         }
     }
 
     private void tell() {
-        long begin = upkeep.tables().version().log().number();
+        long begin = context.tables().version().log().number();
         waiters.reached(number -> number <= begin);
         merges.send();
     }

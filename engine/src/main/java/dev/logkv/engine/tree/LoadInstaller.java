@@ -7,9 +7,9 @@ import dev.logkv.engine.log.LoadedFiles;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.VersionChange;
 import dev.logkv.engine.write.ActiveSegment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,25 +25,26 @@ import java.util.List;
  */
 public final class LoadInstaller {
 
-    private final Upkeep upkeep;
+    private final CompactionContext context;
     private final FlushTask flush;
     private final ActiveSegment active;
     private final FinishedSegments finished;
     private final LoadedFiles loaded;
 
     /** What is to be installed. */
-    public record Loaded(List<TableMeta> tables, List<Change.AddSegment> segments, long sequence) {}
+    public record Loaded(
+            List<TableMeta> tables, List<VersionChange.AddSegment> segments, long sequence) {}
 
     /**
      * @param loaded keeps what was loaded for those who read the log
      */
     public LoadInstaller(
-            Upkeep upkeep,
+            CompactionContext context,
             FlushTask flush,
             ActiveSegment active,
             FinishedSegments finished,
             LoadedFiles loaded) {
-        this.upkeep = upkeep;
+        this.context = context;
         this.flush = flush;
         this.active = active;
         this.finished = finished;
@@ -52,13 +53,13 @@ public final class LoadInstaller {
 
     /** Returns what tables are written with that fit the room on the device. */
     public TreeTools tools() throws IOException {
-        return upkeep.room().tools();
+        return context.diskBudget().tools();
     }
 
     /** Returns whether others need the space that is left. */
     public boolean isSpaceShort() throws IOException {
-        long segment = upkeep.state().view().segments()[0].capacity();
-        return upkeep.freeBytes() < upkeep.room().leftByWriters(segment);
+        long segment = context.state().view().segments()[0].capacity();
+        return context.freeBytes() < context.diskBudget().leftByWriters(segment);
     }
 
     /**
@@ -68,13 +69,13 @@ public final class LoadInstaller {
      */
     public void install(Loaded load, Runnable before) throws IOException {
         flush.flush();
-        upkeep.throttle().beginSilence();
+        context.throttle().beginSilence();
         try {
             do {
                 flush.flush();
             } while (!active.install(load.sequence(), next -> install(load, next, before)));
         } finally {
-            upkeep.throttle().endSilence();
+            context.throttle().endSilence();
         }
     }
 
@@ -83,7 +84,7 @@ public final class LoadInstaller {
         long last = next.number() - 1;
         boolean isKept = keepForReaders(last, load);
         try {
-            upkeep.tables().install(outcome(load, next), upkeep.state(), upkeep.reclaimer());
+            context.tables().install(outcome(load, next), context.state(), context.reclaimer());
         } catch (Throwable t) {
             withdraw(next, t);
             throw t;
@@ -99,14 +100,15 @@ public final class LoadInstaller {
      */
     private void withdraw(LogAnchor next, Throwable failure) {
         try {
-            if (upkeep.tables().version().log().equals(next)) {
+            if (context.tables().version().log().equals(next)) {
                 throw new IllegalStateException("it could not be shown to readers");
             }
-            upkeep.tables().withdraw();
+            context.tables().withdraw();
             loaded.delete(next.number() - 1);
         } catch (Throwable t) {
             failure.addSuppressed(t);
-            upkeep.health().poison("a bulk load was stored in part: open the store again", failure);
+            context.health()
+                    .poison("a bulk load was stored in part: open the store again", failure);
         }
     }
 
@@ -132,11 +134,11 @@ public final class LoadInstaller {
     }
 
     private Outcome outcome(Loaded load, LogAnchor next) {
-        List<Change> changes = new ArrayList<>(load.segments());
-        long run = upkeep.tables().newNumber();
-        changes.add(new Change.AddRun(run, 0));
-        load.tables().forEach(table -> changes.add(new Change.AddTable(run, table)));
-        changes.add(new Change.MoveLog(next));
+        List<VersionChange> changes = new ArrayList<>(load.segments());
+        long run = context.tables().newNumber();
+        changes.add(new VersionChange.AddRun(run, 0));
+        load.tables().forEach(table -> changes.add(new VersionChange.AddTable(run, table)));
+        changes.add(new VersionChange.MoveLog(next));
         return new Outcome(new Edit(changes), load.tables(), load.segments());
     }
 }

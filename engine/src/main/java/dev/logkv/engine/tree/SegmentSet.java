@@ -10,9 +10,9 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.ValueSegment;
 import dev.logkv.engine.log.ValueSegments;
 import dev.logkv.engine.read.View;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -66,7 +66,7 @@ final class SegmentSet {
      *
      * @param view has it, if it is one of the log
      */
-    void add(Change.AddSegment added, View view) throws IOException {
+    void add(VersionChange.AddSegment added, View view) throws IOException {
         if (SegmentId.isOfLog(added.id())) {
             Segment segment = view.segment(added.id());
             keep(ValueSegment.of(added.id(), segment.bytes(), segment.arena(), residency));
@@ -96,7 +96,7 @@ final class SegmentSet {
     }
 
     /** Closes a segment that is not part of the store after all. */
-    void remove(Change.AddSegment added) {
+    void remove(VersionChange.AddSegment added) {
         ValueSegment segment = open.remove(added.id());
         if (segment != null) {
             letGo(segment);

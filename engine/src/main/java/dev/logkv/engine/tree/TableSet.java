@@ -21,12 +21,12 @@ import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.Change;
 import dev.logkv.engine.version.Manifest;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
 import dev.logkv.engine.write.OpenTable;
 import dev.logkv.engine.write.Reclaimer;
 import java.io.IOException;
@@ -265,7 +265,7 @@ public final class TableSet implements OpenFiles {
             for (TableMeta table : outcome.tables()) {
                 keep(OpenTable.openFresh(directory, table.number(), manifest.storeId(), residency));
             }
-            for (Change.AddSegment segment : addedSegments(outcome)) {
+            for (VersionChange.AddSegment segment : addedSegments(outcome)) {
                 segments.add(segment, state.view());
             }
             directory.sync();
@@ -312,10 +312,10 @@ public final class TableSet implements OpenFiles {
         }
     }
 
-    private static List<Change.AddSegment> addedSegments(Outcome outcome) {
-        List<Change.AddSegment> added = new ArrayList<>();
-        for (Change change : outcome.edit().changes()) {
-            if (change instanceof Change.AddSegment segment) {
+    private static List<VersionChange.AddSegment> addedSegments(Outcome outcome) {
+        List<VersionChange.AddSegment> added = new ArrayList<>();
+        for (VersionChange change : outcome.edit().changes()) {
+            if (change instanceof VersionChange.AddSegment segment) {
                 added.add(segment);
             }
         }

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param changes applied in their order
  */
-public record Edit(List<Change> changes) {
+public record Edit(List<VersionChange> changes) {
 
     public Edit {
         changes = List.copyOf(changes);

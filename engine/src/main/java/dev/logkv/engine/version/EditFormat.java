@@ -37,33 +37,33 @@ final class EditFormat {
         edit.changes().forEach(change -> write(change, out));
     }
 
-    private static void write(Change change, EditOutput out) {
+    private static void write(VersionChange change, EditOutput out) {
         switch (change) {
-            case Change.AddRun(long id, int level) -> {
+            case VersionChange.AddRun(long id, int level) -> {
                 out.u8(ADD_RUN);
                 out.number(id);
                 out.u8(level);
             }
-            case Change.RemoveRun(long id) -> {
+            case VersionChange.RemoveRun(long id) -> {
                 out.u8(REMOVE_RUN);
                 out.number(id);
             }
-            case Change.MergeInto(long id, long into) -> {
+            case VersionChange.MergeInto(long id, long into) -> {
                 out.u8(MERGE_INTO);
                 out.number(id);
                 out.number(into);
             }
-            case Change.AddTable(long run, TableMeta table) -> {
+            case VersionChange.AddTable(long run, TableMeta table) -> {
                 out.u8(ADD_TABLE);
                 out.number(run);
                 table(table, out);
             }
-            case Change.RemoveTable(long run, long number) -> {
+            case VersionChange.RemoveTable(long run, long number) -> {
                 out.u8(REMOVE_TABLE);
                 out.number(run);
                 out.number(number);
             }
-            case Change.CutTable(
+            case VersionChange.CutTable(
                             long run,
                             long number,
                             BucketKey from,
@@ -76,16 +76,16 @@ final class EditFormat {
                 out.number(cutEntries);
                 references(cutReferences, out);
             }
-            case Change.AddSegment(long id, long fileBytes) -> {
+            case VersionChange.AddSegment(long id, long fileBytes) -> {
                 out.u8(ADD_SEGMENT);
                 out.number(id);
                 out.number(fileBytes);
             }
-            case Change.MoveLog(LogAnchor anchor) -> {
+            case VersionChange.MoveLog(LogAnchor anchor) -> {
                 out.u8(MOVE_LOG);
                 anchor(anchor, out);
             }
-            case Change.Branch(UUID id) -> {
+            case VersionChange.Branch(UUID id) -> {
                 out.u8(BRANCH);
                 out.u64(id.getMostSignificantBits());
                 out.u64(id.getLeastSignificantBits());
@@ -141,27 +141,27 @@ final class EditFormat {
 
     /** Reads changes up to the end. */
     static Edit read(EditInput in) throws EditInput.Malformed {
-        List<Change> changes = new ArrayList<>();
+        List<VersionChange> changes = new ArrayList<>();
         while (in.hasMore()) {
             changes.add(change(in));
         }
         return new Edit(changes);
     }
 
-    private static Change change(EditInput in) throws EditInput.Malformed {
+    private static VersionChange change(EditInput in) throws EditInput.Malformed {
         int tag = in.u8();
         return switch (tag) {
-            case ADD_RUN -> new Change.AddRun(in.number(), in.u8());
-            case REMOVE_RUN -> new Change.RemoveRun(in.number());
-            case MERGE_INTO -> new Change.MergeInto(in.number(), in.number());
-            case ADD_TABLE -> new Change.AddTable(in.number(), table(in));
-            case REMOVE_TABLE -> new Change.RemoveTable(in.number(), in.number());
+            case ADD_RUN -> new VersionChange.AddRun(in.number(), in.u8());
+            case REMOVE_RUN -> new VersionChange.RemoveRun(in.number());
+            case MERGE_INTO -> new VersionChange.MergeInto(in.number(), in.number());
+            case ADD_TABLE -> new VersionChange.AddTable(in.number(), table(in));
+            case REMOVE_TABLE -> new VersionChange.RemoveTable(in.number(), in.number());
             case CUT_TABLE ->
-                    new Change.CutTable(
+                    new VersionChange.CutTable(
                             in.number(), in.number(), in.place(), in.number(), references(in));
-            case ADD_SEGMENT -> new Change.AddSegment(in.number(), in.number());
-            case MOVE_LOG -> new Change.MoveLog(anchor(in));
-            case BRANCH -> new Change.Branch(new UUID(in.u64(), in.u64()));
+            case ADD_SEGMENT -> new VersionChange.AddSegment(in.number(), in.number());
+            case MOVE_LOG -> new VersionChange.MoveLog(anchor(in));
+            case BRANCH -> new VersionChange.Branch(new UUID(in.u64(), in.u64()));
             default -> throw new EditInput.Malformed("a change of the unknown kind " + tag);
         };
     }

@@ -65,7 +65,7 @@ public final class ManifestDump {
             out.line(
                     "%,12d  edit, %,d bytes, changes %,d",
                     scanner.offset(), scanner.end() - scanner.offset(), edit.changes().size());
-            for (Change change : edit.changes()) {
+            for (VersionChange change : edit.changes()) {
                 change(change);
             }
             version = scanner.apply(edit, version);
@@ -105,34 +105,34 @@ public final class ManifestDump {
         }
     }
 
-    private void change(Change change) throws IOException {
+    private void change(VersionChange change) throws IOException {
         switch (change) {
-            case Change.AddRun(long id, int level) ->
+            case VersionChange.AddRun(long id, int level) ->
                     out.line("              add run %d, level %d", id, level);
-            case Change.RemoveRun(long id) -> out.line("              remove run %d", id);
-            case Change.MergeInto(long id, long into) ->
+            case VersionChange.RemoveRun(long id) -> out.line("              remove run %d", id);
+            case VersionChange.MergeInto(long id, long into) ->
                     out.line(
                             "              run %d %s",
                             id,
                             into == 0 ? "is not merged any more" : "is merged into run " + into);
-            case Change.AddTable(long run, TableMeta table) -> {
+            case VersionChange.AddTable(long run, TableMeta table) -> {
                 out.line("              add table %d to run %d", table.number(), run);
                 table(table);
             }
-            case Change.RemoveTable(long run, long number) ->
+            case VersionChange.RemoveTable(long run, long number) ->
                     out.line("              remove table %d from run %d", number, run);
-            case Change.CutTable cut -> {
+            case VersionChange.CutTable cut -> {
                 out.line(
                         "              cut table %d in run %d: entries %,d, before %s",
                         cut.number(), cut.run(), cut.cutEntries(), OperationText.of(cut.from()));
                 references("cut off, points", cut.cutReferences());
             }
-            case Change.AddSegment(long id, long fileBytes) ->
+            case VersionChange.AddSegment(long id, long fileBytes) ->
                     out.line(
                             "              add values in %s, %,d bytes",
                             SegmentFiles.name(id), fileBytes);
-            case Change.MoveLog(LogAnchor anchor) -> log(anchor);
-            case Change.Branch(UUID id) -> branch(id);
+            case VersionChange.MoveLog(LogAnchor anchor) -> log(anchor);
+            case VersionChange.Branch(UUID id) -> branch(id);
         }
     }
 

@@ -73,9 +73,9 @@ final class ManifestFile implements AutoCloseable {
 
     /** Returns the length of a file that begins with the record of a version. */
     static long capacity(byte[] record, long roomBytes) {
-        long room = Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX);
+        long diskBudget = Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX);
         long used = ManifestHeader.BYTES + (long) record.length;
-        return (used + room + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        return (used + diskBudget + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
     /** Deletes an unfinished file, which must not take the last space of a full device. */

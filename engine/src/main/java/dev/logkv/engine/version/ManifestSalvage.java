@@ -71,27 +71,27 @@ public final class ManifestSalvage {
         return found;
     }
 
-    private void apply(Change change) {
+    private void apply(VersionChange change) {
         switch (change) {
-            case Change.AddTable(long run, TableMeta table) -> {
+            case VersionChange.AddTable(long run, TableMeta table) -> {
                 tables.put(table.number(), table);
                 removed.remove(table.number());
             }
-            case Change.RemoveTable(long run, long number) -> {
+            case VersionChange.RemoveTable(long run, long number) -> {
                 tables.remove(number);
                 removed.add(number);
             }
-            case Change.CutTable cut ->
+            case VersionChange.CutTable cut ->
                     tables.computeIfPresent(
                             cut.number(),
                             (_, table) ->
                                     table.cut(cut.from(), cut.cutEntries(), cut.cutReferences()));
-            case Change.MoveLog(LogAnchor moved) -> anchor = moved;
-            case Change.AddRun _,
-                    Change.RemoveRun _,
-                    Change.MergeInto _,
-                    Change.AddSegment _,
-                    Change.Branch _ -> {}
+            case VersionChange.MoveLog(LogAnchor moved) -> anchor = moved;
+            case VersionChange.AddRun _,
+                    VersionChange.RemoveRun _,
+                    VersionChange.MergeInto _,
+                    VersionChange.AddSegment _,
+                    VersionChange.Branch _ -> {}
         }
     }
 

@@ -76,7 +76,7 @@ final class ManifestScanner {
      *
      * @throws LogKVException.Corruption if it does not parse
      */
-    List<Change> changes() {
+    List<VersionChange> changes() {
         try {
             EditInput in = content(kind());
             if (kind() == ManifestRecord.VERSION) {

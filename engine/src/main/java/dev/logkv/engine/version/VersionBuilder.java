@@ -56,17 +56,17 @@ final class VersionBuilder {
         version.segments().forEach(segment -> segments.put(segment.id(), segment.fileBytes()));
     }
 
-    void apply(Change change) {
+    void apply(VersionChange change) {
         switch (change) {
-            case Change.AddRun(long id, int level) -> addRun(id, level);
-            case Change.RemoveRun(long id) -> removeRun(id);
-            case Change.MergeInto(long id, long into) -> run(id).into = into;
-            case Change.AddTable(long id, TableMeta table) -> addTable(run(id), table);
-            case Change.RemoveTable(long id, long number) -> removeTable(run(id), number);
-            case Change.CutTable cut -> cutTable(run(cut.run()), cut);
-            case Change.AddSegment(long id, long fileBytes) -> addSegment(id, fileBytes);
-            case Change.MoveLog(LogAnchor anchor) -> moveLog(anchor);
-            case Change.Branch(UUID id) -> branch = id;
+            case VersionChange.AddRun(long id, int level) -> addRun(id, level);
+            case VersionChange.RemoveRun(long id) -> removeRun(id);
+            case VersionChange.MergeInto(long id, long into) -> run(id).into = into;
+            case VersionChange.AddTable(long id, TableMeta table) -> addTable(run(id), table);
+            case VersionChange.RemoveTable(long id, long number) -> removeTable(run(id), number);
+            case VersionChange.CutTable cut -> cutTable(run(cut.run()), cut);
+            case VersionChange.AddSegment(long id, long fileBytes) -> addSegment(id, fileBytes);
+            case VersionChange.MoveLog(LogAnchor anchor) -> moveLog(anchor);
+            case VersionChange.Branch(UUID id) -> branch = id;
         }
     }
 
@@ -145,7 +145,7 @@ final class VersionBuilder {
                 run.id);
     }
 
-    private static void cutTable(RunBuilder run, Change.CutTable cut) {
+    private static void cutTable(RunBuilder run, VersionChange.CutTable cut) {
         long number = cut.number();
         BucketKey from = cut.from();
         long cutEntries = cut.cutEntries();

@@ -25,23 +25,24 @@ public final class VersionFormat {
     }
 
     /** Returns the changes from the empty version to this one. They add the oldest run first. */
-    private static List<Change> changesTo(Version version) {
-        List<Change> changes = new ArrayList<>();
-        changes.add(new Change.MoveLog(version.log()));
+    private static List<VersionChange> changesTo(Version version) {
+        List<VersionChange> changes = new ArrayList<>();
+        changes.add(new VersionChange.MoveLog(version.log()));
         if (!version.branch().equals(Version.TRUNK)) {
-            changes.add(new Change.Branch(version.branch()));
+            changes.add(new VersionChange.Branch(version.branch()));
         }
         version.segments()
                 .forEach(
                         segment ->
                                 changes.add(
-                                        new Change.AddSegment(segment.id(), segment.fileBytes())));
+                                        new VersionChange.AddSegment(
+                                                segment.id(), segment.fileBytes())));
         for (Run run : version.runs().reversed()) {
-            changes.add(new Change.AddRun(run.id(), run.level()));
+            changes.add(new VersionChange.AddRun(run.id(), run.level()));
             if (run.into() != 0) {
-                changes.add(new Change.MergeInto(run.id(), run.into()));
+                changes.add(new VersionChange.MergeInto(run.id(), run.into()));
             }
-            run.tables().forEach(table -> changes.add(new Change.AddTable(run.id(), table)));
+            run.tables().forEach(table -> changes.add(new VersionChange.AddTable(run.id(), table)));
         }
         return changes;
     }

@@ -98,7 +98,7 @@ public final class ActiveSegment {
      * @param sync sent when there is something to sync after a {@link #rest}
      * @param flush sent when there is something to flush
      * @param merges sent when there is enough in the segment for {@link #tidyAtRest}
-     * @param ahead has {@link PagesAhead} run
+     * @param ahead has {@link PagePrefaulter} run
      */
     public ActiveSegment(
             WriteLock lock,
@@ -136,7 +136,7 @@ public final class ActiveSegment {
         this.memtable = state.view().active();
         this.prepareAt = prepareAt(log.active());
         this.paceAt = log.active().usedBytes() + Throttle.PACE_BYTES;
-        this.aheadAt = log.active().usedBytes() + PagesAhead.STEP_BYTES;
+        this.aheadAt = log.active().usedBytes() + PagePrefaulter.STEP_BYTES;
     }
 
     /**
@@ -189,7 +189,7 @@ public final class ActiveSegment {
             filled = (double) used / active.capacity();
         }
         if (used >= aheadAt) {
-            aheadAt = used + PagesAhead.STEP_BYTES;
+            aheadAt = used + PagePrefaulter.STEP_BYTES;
             if (syncedWrites == syncedWritesAhead) {
                 ahead.send();
             }

@@ -2,7 +2,7 @@ package dev.logkv.engine.write;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.log.Log;
-import dev.logkv.engine.read.Changes;
+import dev.logkv.engine.read.ConflictChecker;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.ReadState;
 import java.time.InstantSource;
@@ -24,7 +24,7 @@ public final class Commit implements Mutation {
     private final Supplier<WrittenKeys> written;
     private final ReadSet reads;
     private final ReadState state;
-    private final Changes changes;
+    private final ConflictChecker changes;
     private final InstantSource clock;
 
     /** Up to which sequence number nobody has changed what was read. */
@@ -39,7 +39,7 @@ public final class Commit implements Mutation {
             Supplier<WrittenKeys> written,
             ReadSet reads,
             ReadState state,
-            Changes changes,
+            ConflictChecker changes,
             InstantSource clock,
             long sequence) {
         this.batch = batch;

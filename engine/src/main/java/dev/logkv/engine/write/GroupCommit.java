@@ -38,7 +38,7 @@ public final class GroupCommit implements Task {
     private final Scheduler scheduler;
     private final Health health;
     private final SpaceWait spaceWait;
-    private final Precedence precedence;
+    private final StarvationGuard starvationGuard;
     private final Measures measures;
     private final Signal signal;
 
@@ -83,7 +83,7 @@ public final class GroupCommit implements Task {
             Scheduler scheduler,
             Health health,
             SpaceWait spaceWait,
-            Precedence precedence,
+            StarvationGuard starvationGuard,
             Measures measures,
             Signal signal,
             long intervalMillis,
@@ -93,7 +93,7 @@ public final class GroupCommit implements Task {
         this.scheduler = scheduler;
         this.health = health;
         this.spaceWait = spaceWait;
-        this.precedence = precedence;
+        this.starvationGuard = starvationGuard;
         this.measures = measures;
         this.signal = signal;
         this.intervalMillis = intervalMillis;
@@ -118,8 +118,8 @@ public final class GroupCommit implements Task {
     public long commit(Mutation mutation) {
         StackHeadroom.check();
         long began = System.nanoTime();
-        precedence.giveWay(mutation);
-        Precedence.Turn own = precedence.own();
+        starvationGuard.giveWay(mutation);
+        StarvationGuard.Turn own = starvationGuard.own();
         long last;
         if (own == null) {
             last = commitNow(mutation);

@@ -54,7 +54,7 @@ public final class WritePath {
     private final Reclaimer reclaimer;
     final Throttle throttle;
     private final SpaceWait spaceWait;
-    private final Precedence precedence;
+    private final StarvationGuard starvationGuard;
     final InstantSource clock;
     private final Measures measures;
     private final Meter puts;
@@ -75,7 +75,7 @@ public final class WritePath {
             Reclaimer reclaimer,
             Throttle throttle,
             SpaceWait spaceWait,
-            Precedence precedence,
+            StarvationGuard starvationGuard,
             InstantSource clock,
             Measures measures) {
         this.lock = lock;
@@ -89,7 +89,7 @@ public final class WritePath {
         this.reclaimer = reclaimer;
         this.throttle = throttle;
         this.spaceWait = spaceWait;
-        this.precedence = precedence;
+        this.starvationGuard = starvationGuard;
         this.clock = clock;
         this.measures = measures;
         this.puts = measures.puts();
@@ -119,8 +119,8 @@ public final class WritePath {
         if (throttle.stopped != null) {
             throttle.enter();
         }
-        if (precedence.turn != null) {
-            precedence.giveWay(kind, bucket, key);
+        if (starvationGuard.turn != null) {
+            starvationGuard.giveWay(kind, bucket, key);
         }
         double filled;
         Thread writer = Thread.currentThread();
@@ -170,7 +170,7 @@ public final class WritePath {
         if (throttle.stopped != null) {
             throttle.enter();
         }
-        precedence.giveWay(mutation);
+        starvationGuard.giveWay(mutation);
         double filled;
         long last;
         Thread writer = Thread.currentThread();

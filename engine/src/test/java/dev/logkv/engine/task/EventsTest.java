@@ -157,14 +157,14 @@ final class EventsTest {
         events.fire(fault);
         called.await();
 
-        for (int i = 0; i < Courier.WAITING_MAX + 5; i++) {
+        for (int i = 0; i < CallbackDispatcher.WAITING_MAX + 5; i++) {
             logged.acquire(); // one at a time: the log is to keep up
             events.fire(fault);
         }
         release.countDown();
         events.await();
 
-        assertThat(heard).hasSize(1 + Courier.WAITING_MAX);
+        assertThat(heard).hasSize(1 + CallbackDispatcher.WAITING_MAX);
         assertThat(records)
                 .extracting(LogRecord::getMessage)
                 .filteredOn(message -> !message.equals(fault.message()))
@@ -190,7 +190,7 @@ final class EventsTest {
             Events events = events(_ -> told.release());
             events.fire(fault);
             called.await();
-            for (int i = 0; i < Courier.WAITING_MAX + 5; i++) {
+            for (int i = 0; i < CallbackDispatcher.WAITING_MAX + 5; i++) {
                 events.fire(fault);
                 told.acquire();
             }

@@ -129,8 +129,8 @@ final class CompactionModelTest {
 
         /** Does a step; returns whether there was one to do. */
         private boolean step(boolean everything) throws IOException {
-            Moment moment =
-                    new Moment(
+            PickerInput input =
+                    new PickerInput(
                             snapshots()[0],
                             nowMillis,
                             random.nextInt(4) == 0,
@@ -139,15 +139,15 @@ final class CompactionModelTest {
                             0,
                             nowMillis % 3 * 1_000);
             if (random.nextInt(5) == 0) {
-                cancel(moment);
+                cancel(input);
             }
-            Plan plan = tree.step(moment, snapshots());
+            Plan plan = tree.step(input, snapshots());
             return !(plan instanceof Plan.Nothing);
         }
 
         /** Tells a step to stop before it is done; nothing may be left of it. */
-        private void cancel(Moment moment) throws IOException {
-            Plan plan = tree.picker.pick(tree.version, moment);
+        private void cancel(PickerInput input) throws IOException {
+            Plan plan = tree.picker.pick(tree.version, input);
             Outcome outcome = tree.execute(plan, snapshots(), nowMillis, new Progress(() -> true));
             if (outcome != null) {
                 outcome.tables()

@@ -83,7 +83,7 @@ final class FullnessTest {
         flush(0, 50);
         flush(0, 50);
         assertThat(pick()).isEqualTo(new Plan.Nothing());
-        assertThat(levelOf(tree.picker.pick(tree.version, moment(Backlog.NONE, true))))
+        assertThat(levelOf(tree.picker.pick(tree.version, input(Backlog.NONE, true))))
                 .isEqualTo(Version.BOTTOM);
     }
 
@@ -135,7 +135,7 @@ final class FullnessTest {
             flush(0, 100);
             assertThat(targetLevel()).as("after %d flushes", i + 1).isEqualTo(Version.BOTTOM);
         }
-        assertThat(levelOf(tree.picker.pick(tree.version, moment(Backlog.NONE, true))))
+        assertThat(levelOf(tree.picker.pick(tree.version, input(Backlog.NONE, true))))
                 .as("nobody writes any more")
                 .isEqualTo(1);
         flush(0, 100);
@@ -222,20 +222,20 @@ final class FullnessTest {
     }
 
     private Plan pick() {
-        return tree.picker.pick(tree.version, moment(Backlog.NONE, false));
+        return tree.picker.pick(tree.version, input(Backlog.NONE, false));
     }
 
     private Plan step(Backlog backlog) throws IOException {
-        return tree.step(moment(backlog, false), new long[] {sequence});
+        return tree.step(input(backlog, false), new long[] {sequence});
     }
 
-    private Moment moment(Backlog backlog, boolean idle) {
-        return new Moment(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0);
+    private PickerInput input(Backlog backlog, boolean idle) {
+        return new PickerInput(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0);
     }
 
     private Plan pickAfter(long scans) {
         return tree.picker.pick(
                 tree.version,
-                new Moment(sequence, 0, false, Backlog.NONE, Long.MAX_VALUE, 0, scans));
+                new PickerInput(sequence, 0, false, Backlog.NONE, Long.MAX_VALUE, 0, scans));
     }
 }

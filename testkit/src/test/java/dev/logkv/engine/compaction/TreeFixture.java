@@ -113,9 +113,9 @@ final class TreeFixture implements AutoCloseable {
     }
 
     /** Does the next step; returns what it was. */
-    Plan step(Moment moment, long[] snapshots) throws IOException {
-        Plan plan = picker.pick(version, moment);
-        Outcome outcome = execute(plan, snapshots, moment.nowMillis(), Progress.free());
+    Plan step(PickerInput input, long[] snapshots) throws IOException {
+        Plan plan = picker.pick(version, input);
+        Outcome outcome = execute(plan, snapshots, input.nowMillis(), Progress.free());
         if (outcome != null) {
             install(outcome);
         }

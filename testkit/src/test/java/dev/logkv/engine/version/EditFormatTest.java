@@ -96,11 +96,11 @@ class EditFormatTest {
 
     @Test
     void write_negativeNumber_isRefused() {
-        assertThatThrownBy(() -> write(new Edit(List.of(new Change.RemoveRun(-1)))))
+        assertThatThrownBy(() -> write(new Edit(List.of(new VersionChange.RemoveRun(-1)))))
                 .isInstanceOf(IllegalStateException.class);
     }
 
-    private static List<Change> fewer(int count) {
+    private static List<VersionChange> fewer(int count) {
         return allChanges().changes().subList(0, count);
     }
 
@@ -110,17 +110,17 @@ class EditFormatTest {
         TableMeta pointing = SampleTables.pointing(10, "a", "z", 3, SegmentId.ofValues(4));
         return new Edit(
                 List.of(
-                        new Change.AddSegment(SegmentId.ofValues(4), 1 << 26),
-                        new Change.AddRun(1L << 40, 6),
-                        new Change.RemoveRun(200),
-                        new Change.MergeInto(7, 5),
-                        new Change.AddTable(7, table),
-                        new Change.AddTable(
+                        new VersionChange.AddSegment(SegmentId.ofValues(4), 1 << 26),
+                        new VersionChange.AddRun(1L << 40, 6),
+                        new VersionChange.RemoveRun(200),
+                        new VersionChange.MergeInto(7, 5),
+                        new VersionChange.AddTable(7, table),
+                        new VersionChange.AddTable(
                                 7, pointing.cut(place, 77, List.of(new ValueReference(3, 1, 40)))),
-                        new Change.RemoveTable(7, 12),
+                        new VersionChange.RemoveTable(7, 12),
                         SampleTables.cut(7, 13, place, 5),
-                        new Change.MoveLog(SampleTables.anchor(70_000)),
-                        new Change.Branch(new UUID(-5, 7))));
+                        new VersionChange.MoveLog(SampleTables.anchor(70_000)),
+                        new VersionChange.Branch(new UUID(-5, 7))));
     }
 
     private static byte[] write(Edit edit) {

@@ -47,14 +47,15 @@ public final class EditFuzz {
         return written(
                 new Edit(
                         List.of(
-                                new Change.MoveLog(SampleTables.anchor(1)),
-                                new Change.AddRun(11, 1),
-                                new Change.AddTable(11, SampleTables.table(22, "a", "d")),
-                                new Change.AddRun(20, 0),
-                                new Change.AddTable(20, SampleTables.table(21, "bnb", "eth")),
-                                new Change.MergeInto(20, 11),
+                                new VersionChange.MoveLog(SampleTables.anchor(1)),
+                                new VersionChange.AddRun(11, 1),
+                                new VersionChange.AddTable(11, SampleTables.table(22, "a", "d")),
+                                new VersionChange.AddRun(20, 0),
+                                new VersionChange.AddTable(
+                                        20, SampleTables.table(21, "bnb", "eth")),
+                                new VersionChange.MergeInto(20, 11),
                                 SampleTables.cut(20, 21, SampleTables.key("btc"), 4),
-                                new Change.RemoveTable(20, 21),
-                                new Change.RemoveRun(20))));
+                                new VersionChange.RemoveTable(20, 21),
+                                new VersionChange.RemoveRun(20))));
     }
 }

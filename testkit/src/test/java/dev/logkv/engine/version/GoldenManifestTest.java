@@ -54,7 +54,11 @@ class GoldenManifestTest {
         Version version = writeHistory().in(BRANCH);
         ManifestHome.delete(fs, NAME);
         try (Manifest manifest = ManifestHome.create(fs, version)) {
-            version = manifest.install(edit(new Change.RemoveTable(8, 9), new Change.RemoveRun(8)));
+            version =
+                    manifest.install(
+                            edit(
+                                    new VersionChange.RemoveTable(8, 9),
+                                    new VersionChange.RemoveRun(8)));
         }
         byte[] written = ManifestHome.content(fs, "000000000001.manifest");
         assertThat(hex(written)).isEqualTo(hex(golden(GOLDEN_OF_COPY)));
@@ -108,37 +112,37 @@ class GoldenManifestTest {
         try (Manifest manifest = ManifestHome.create(fs)) {
             manifest.install(
                     edit(
-                            new Change.AddRun(8, 0),
-                            new Change.AddTable(8, SampleTables.table(9, "a", "z")),
-                            new Change.MoveLog(SampleTables.anchor(1))));
+                            new VersionChange.AddRun(8, 0),
+                            new VersionChange.AddTable(8, SampleTables.table(9, "a", "z")),
+                            new VersionChange.MoveLog(SampleTables.anchor(1))));
             manifest.install(
                     edit(
-                            new Change.AddRun(20, 0),
-                            new Change.AddTable(20, SampleTables.table(21, "bnb", "eth")),
-                            new Change.AddRun(11, 1),
-                            new Change.AddTable(
+                            new VersionChange.AddRun(20, 0),
+                            new VersionChange.AddTable(20, SampleTables.table(21, "bnb", "eth")),
+                            new VersionChange.AddRun(11, 1),
+                            new VersionChange.AddTable(
                                     11,
                                     SampleTables.table(
                                             22, BucketKey.startOf(0), SampleTables.key("a"), 0)),
-                            new Change.MergeInto(8, 11),
-                            new Change.MergeInto(20, 11),
+                            new VersionChange.MergeInto(8, 11),
+                            new VersionChange.MergeInto(20, 11),
                             SampleTables.cut(20, 21, SampleTables.key("btc"), 4)));
             manifest.roll();
             manifest.install(
                     edit(
-                            new Change.AddSegment(1, 67_108_864),
-                            new Change.AddSegment(SegmentId.ofValues(24), 5_000_000),
-                            new Change.AddTable(
+                            new VersionChange.AddSegment(1, 67_108_864),
+                            new VersionChange.AddSegment(SegmentId.ofValues(24), 5_000_000),
+                            new VersionChange.AddTable(
                                     11,
                                     SampleTables.pointing(
                                             23, "bnb", "d", 1, SegmentId.ofValues(24))),
                             SampleTables.cut(20, 21, new BucketKey(1, new byte[] {'d', -1}), 7)));
             manifest.install(
                     edit(
-                            new Change.RemoveTable(20, 21),
-                            new Change.RemoveRun(20),
-                            new Change.MergeInto(8, 0)));
-            return manifest.install(edit(new Change.MoveLog(SampleTables.anchor(300))));
+                            new VersionChange.RemoveTable(20, 21),
+                            new VersionChange.RemoveRun(20),
+                            new VersionChange.MergeInto(8, 0)));
+            return manifest.install(edit(new VersionChange.MoveLog(SampleTables.anchor(300))));
         }
     }
 
@@ -155,7 +159,7 @@ class GoldenManifestTest {
         return out.toString();
     }
 
-    private static Edit edit(Change... changes) {
+    private static Edit edit(VersionChange... changes) {
         return new Edit(List.of(changes));
     }
 

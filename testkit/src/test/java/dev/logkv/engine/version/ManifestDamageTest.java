@@ -44,8 +44,9 @@ class ManifestDamageTest {
                         manifest.install(
                                 new Edit(
                                         List.of(
-                                                new Change.AddRun(i, 0),
-                                                new Change.AddTable(i, table(i, "a", "b"))))));
+                                                new VersionChange.AddRun(i, 0),
+                                                new VersionChange.AddTable(
+                                                        i, table(i, "a", "b"))))));
             }
         }
         content = ManifestHome.content(fs, NAME);
@@ -145,8 +146,8 @@ class ManifestDamageTest {
                 manifest.install(
                         new Edit(
                                 List.of(
-                                        new Change.AddRun(i, 0),
-                                        new Change.AddTable(i, table(i, "a", "b")))));
+                                        new VersionChange.AddRun(i, 0),
+                                        new VersionChange.AddTable(i, table(i, "a", "b")))));
             }
             manifest.roll();
             return ManifestHome.content(other, "000000000002.manifest");

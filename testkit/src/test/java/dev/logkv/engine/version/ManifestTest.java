@@ -107,11 +107,14 @@ class ManifestTest {
     @Test
     void install_editLargerThanTheRoom_isInANewFile() throws IOException {
         try (Manifest manifest = ManifestHome.create(fs)) {
-            manifest.install(new Edit(List.of(new Change.AddRun(1, 0))));
+            manifest.install(new Edit(List.of(new VersionChange.AddRun(1, 0))));
             String key = "k".repeat(5_000);
             Version version =
                     manifest.install(
-                            new Edit(List.of(new Change.AddTable(1, table(2, key, key + "l")))));
+                            new Edit(
+                                    List.of(
+                                            new VersionChange.AddTable(
+                                                    1, table(2, key, key + "l")))));
             assertThat(ManifestHome.files(fs)).containsOnlyKeys("000000000002.manifest");
             assertThat(ManifestHome.recoveredVersion(fs)).isEqualTo(version);
         }
@@ -121,7 +124,10 @@ class ManifestTest {
     void install_editThatDoesNotFit_writesNothing() throws IOException {
         try (Manifest manifest = ManifestHome.create(fs)) {
             long writes = changes();
-            assertThatThrownBy(() -> manifest.install(new Edit(List.of(new Change.RemoveRun(1)))))
+            assertThatThrownBy(
+                            () ->
+                                    manifest.install(
+                                            new Edit(List.of(new VersionChange.RemoveRun(1)))))
                     .isInstanceOf(IllegalStateException.class);
             assertThat(changes()).isEqualTo(writes);
             manifest.install(flush(1));
@@ -141,7 +147,10 @@ class ManifestTest {
             manifest.skipTo(10);
             assertThat(manifest.newNumber()).isEqualTo(62);
             manifest.install(
-                    new Edit(List.of(new Change.RemoveTable(40, 41), new Change.RemoveRun(40))));
+                    new Edit(
+                            List.of(
+                                    new VersionChange.RemoveTable(40, 41),
+                                    new VersionChange.RemoveRun(40))));
             manifest.roll();
         }
         try (Manifest manifest = requireNonNull(ManifestHome.recover(fs))) {
@@ -190,8 +199,8 @@ class ManifestTest {
     private static Edit flush(long id) {
         return new Edit(
                 List.of(
-                        new Change.AddRun(id, 0),
-                        new Change.AddTable(id, table(id + 1, "a" + id, "b" + id)),
-                        new Change.MoveLog(SampleTables.anchor(id))));
+                        new VersionChange.AddRun(id, 0),
+                        new VersionChange.AddTable(id, table(id + 1, "a" + id, "b" + id)),
+                        new VersionChange.MoveLog(SampleTables.anchor(id))));
     }
 }

@@ -17,7 +17,7 @@ final class RandomEdits {
     }
 
     Edit next(Version version) {
-        List<Change> changes = new ArrayList<>();
+        List<VersionChange> changes = new ArrayList<>();
         Run source = version.runs().isEmpty() ? null : pick(version.runs());
         int choice = random.nextInt(8);
         if (source == null || choice < 3) {
@@ -28,50 +28,50 @@ final class RandomEdits {
             shorten(source, changes);
         } else if (source.tables().isEmpty()
                 && version.runs().stream().noneMatch(run -> run.into() == source.id())) {
-            changes.add(new Change.RemoveRun(source.id()));
+            changes.add(new VersionChange.RemoveRun(source.id()));
         } else {
             version.runs()
                     .forEach(
                             run -> {
                                 if (run.into() != 0) {
-                                    changes.add(new Change.MergeInto(run.id(), 0));
+                                    changes.add(new VersionChange.MergeInto(run.id(), 0));
                                 }
                             });
         }
         return new Edit(changes);
     }
 
-    private void flush(Version version, List<Change> changes) {
+    private void flush(Version version, List<VersionChange> changes) {
         long id = version.nextNumber() + random.nextInt(3);
-        changes.add(new Change.AddRun(id, 0));
+        changes.add(new VersionChange.AddRun(id, 0));
         int at = random.nextInt(KEYS / 2);
         for (int i = random.nextInt(4); i >= 0; i--) {
             int first = at + random.nextInt(KEYS / 10);
             at = first + random.nextInt(KEYS / 10);
             changes.add(
-                    new Change.AddTable(
+                    new VersionChange.AddTable(
                             id,
                             SampleTables.table(
                                     id + i, place(first), place(at), random.nextInt(500))));
         }
-        changes.add(new Change.MoveLog(SampleTables.anchor(version.log().number())));
+        changes.add(new VersionChange.MoveLog(SampleTables.anchor(version.log().number())));
     }
 
     /** The newest run of the first level that has one is going to be merged one level down. */
-    private static void merge(Version version, List<Change> changes) {
+    private static void merge(Version version, List<VersionChange> changes) {
         int level = version.runs().getFirst().level();
         long target = version.nextNumber();
         if (level + 1 == Version.BOTTOM && !version.level(Version.BOTTOM).isEmpty()) {
             target = version.level(Version.BOTTOM).getFirst().id();
         } else {
-            changes.add(new Change.AddRun(target, level + 1));
+            changes.add(new VersionChange.AddRun(target, level + 1));
         }
         for (Run run : version.level(level)) {
-            changes.add(new Change.MergeInto(run.id(), target));
+            changes.add(new VersionChange.MergeInto(run.id(), target));
         }
     }
 
-    private void shorten(Run run, List<Change> changes) {
+    private void shorten(Run run, List<VersionChange> changes) {
         TableMeta table = pick(run.tables());
         if (table.entries() > 1 && table.first().compareTo(table.last()) < 0) {
             changes.add(
@@ -81,7 +81,7 @@ final class RandomEdits {
                             table.last(),
                             table.cutEntries() + random.nextInt((int) table.entries())));
         } else {
-            changes.add(new Change.RemoveTable(run.id(), table.number()));
+            changes.add(new VersionChange.RemoveTable(run.id(), table.number()));
         }
     }
 

@@ -43,8 +43,8 @@ final class SampleTables {
     }
 
     /** Returns a cut before which nothing points anywhere. */
-    static Change.CutTable cut(long run, long number, BucketKey from, long entries) {
-        return new Change.CutTable(run, number, from, entries, List.of());
+    static VersionChange.CutTable cut(long run, long number, BucketKey from, long entries) {
+        return new VersionChange.CutTable(run, number, from, entries, List.of());
     }
 
     private static TableProperties properties(

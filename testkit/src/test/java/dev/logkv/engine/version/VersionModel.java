@@ -45,7 +45,7 @@ final class VersionModel {
     /** Returns what an edit leads to, or null if it does not fit. */
     static @Nullable Version apply(Version version, Edit edit) {
         VersionModel model = new VersionModel(version);
-        for (Change change : edit.changes()) {
+        for (VersionChange change : edit.changes()) {
             if (!model.apply(change)) {
                 return null;
             }
@@ -54,9 +54,9 @@ final class VersionModel {
         return model.fits() && segments != null ? model.version(segments) : null;
     }
 
-    private boolean apply(Change change) {
+    private boolean apply(VersionChange change) {
         return switch (change) {
-            case Change.AddRun(long id, int level) -> {
+            case VersionChange.AddRun(long id, int level) -> {
                 boolean fits = id > 0 && level >= 0 && level <= 7 && !heads.containsKey(id);
                 for (Long other : heads.keySet()) {
                     if (level(other) == level) {
@@ -67,23 +67,23 @@ final class VersionModel {
                 nextNumber = Math.max(nextNumber, id + 1);
                 yield fits;
             }
-            case Change.RemoveRun(long id) ->
+            case VersionChange.RemoveRun(long id) ->
                     rows.stream().noneMatch(row -> row.run == id) && heads.remove(id) != null;
-            case Change.MergeInto(long id, long into) ->
+            case VersionChange.MergeInto(long id, long into) ->
                     heads.computeIfPresent(id, (_, head) -> new Head(head.level, into)) != null;
-            case Change.AddTable(long id, TableMeta table) -> {
+            case VersionChange.AddTable(long id, TableMeta table) -> {
                 boolean fits = heads.containsKey(id) && find(id, table.number()) == null;
                 rows.add(new Row(id, table));
                 fits &= pointsTruly(table);
                 nextNumber = Math.max(nextNumber, table.number() + 1);
                 yield fits;
             }
-            case Change.RemoveTable(long id, long number) -> {
+            case VersionChange.RemoveTable(long id, long number) -> {
                 Row row = find(id, number);
                 yield row != null && rows.remove(row);
             }
-            case Change.CutTable cut -> cut(find(cut.run(), cut.number()), cut);
-            case Change.AddSegment(long id, long fileBytes) -> {
+            case VersionChange.CutTable cut -> cut(find(cut.run(), cut.number()), cut);
+            case VersionChange.AddSegment(long id, long fileBytes) -> {
                 boolean fits = id > 0 && fileBytes > 0 && !files.containsKey(id);
                 files.put(id, fileBytes);
                 if (!SegmentId.isOfLog(id)) {
@@ -91,19 +91,19 @@ final class VersionModel {
                 }
                 yield fits;
             }
-            case Change.MoveLog(LogAnchor anchor) -> {
+            case VersionChange.MoveLog(LogAnchor anchor) -> {
                 boolean fits = anchor.number() >= log.number();
                 log = anchor;
                 yield fits;
             }
-            case Change.Branch(UUID id) -> {
+            case VersionChange.Branch(UUID id) -> {
                 branch = id;
                 yield true;
             }
         };
     }
 
-    private boolean cut(@Nullable Row row, Change.CutTable cut) {
+    private boolean cut(@Nullable Row row, VersionChange.CutTable cut) {
         if (row == null) {
             return false;
         }

@@ -25,16 +25,16 @@ class VersionTest {
     private final Version version =
             Version.EMPTY.apply(
                     edit(
-                            new Change.AddRun(2, Version.BOTTOM),
-                            new Change.AddTable(2, table(21, "a", "f")),
-                            new Change.AddTable(2, table(22, "g", "k")),
-                            new Change.AddTable(2, table(23, "m", "z")),
-                            new Change.AddRun(5, 1),
-                            new Change.AddTable(5, table(51, "c", "d")),
-                            new Change.AddRun(8, 0),
-                            new Change.AddTable(8, table(81, "a", "z")),
-                            new Change.AddRun(9, 0),
-                            new Change.AddTable(9, table(91, "b", "h"))));
+                            new VersionChange.AddRun(2, Version.BOTTOM),
+                            new VersionChange.AddTable(2, table(21, "a", "f")),
+                            new VersionChange.AddTable(2, table(22, "g", "k")),
+                            new VersionChange.AddTable(2, table(23, "m", "z")),
+                            new VersionChange.AddRun(5, 1),
+                            new VersionChange.AddTable(5, table(51, "c", "d")),
+                            new VersionChange.AddRun(8, 0),
+                            new VersionChange.AddTable(8, table(81, "a", "z")),
+                            new VersionChange.AddRun(9, 0),
+                            new VersionChange.AddTable(9, table(91, "b", "h"))));
 
     @Test
     void apply_runsInAnyOrder_liesNewestFirst() {
@@ -47,15 +47,15 @@ class VersionTest {
         Version next =
                 version.apply(
                         edit(
-                                new Change.AddTable(5, table(52, "x", "y")),
-                                new Change.AddTable(5, table(53, "a", "b"))));
+                                new VersionChange.AddTable(5, table(52, "x", "y")),
+                                new VersionChange.AddTable(5, table(53, "a", "b"))));
         assertThat(numbers(next, 5)).containsExactly(53L, 51L, 52L);
         assertThat(numbers(version, 5)).containsExactly(51L);
     }
 
     @Test
     void apply_tableThatBeginsWhereAnotherEnds_fits() {
-        Version next = version.apply(edit(new Change.AddTable(5, table(52, "d", "e"))));
+        Version next = version.apply(edit(new VersionChange.AddTable(5, table(52, "d", "e"))));
         assertThat(numbers(next, 5)).containsExactly(51L, 52L);
     }
 
@@ -64,8 +64,8 @@ class VersionTest {
         Version next =
                 version.apply(
                         edit(
-                                new Change.AddTable(5, table(52, "c", "d")),
-                                new Change.RemoveTable(5, 51)));
+                                new VersionChange.AddTable(5, table(52, "c", "d")),
+                                new VersionChange.RemoveTable(5, 51)));
         assertThat(numbers(next, 5)).containsExactly(52L);
     }
 
@@ -74,10 +74,10 @@ class VersionTest {
         Version next =
                 version.apply(
                         edit(
-                                new Change.AddRun(10, 1),
-                                new Change.AddTable(10, table(91, "b", "h")),
-                                new Change.RemoveTable(9, 91),
-                                new Change.RemoveRun(9)));
+                                new VersionChange.AddRun(10, 1),
+                                new VersionChange.AddTable(10, table(91, "b", "h")),
+                                new VersionChange.RemoveTable(9, 91),
+                                new VersionChange.RemoveRun(9)));
         assertThat(next.runs().stream().map(Run::id)).containsExactly(8L, 10L, 5L, 2L);
     }
 
@@ -86,10 +86,10 @@ class VersionTest {
         Version step =
                 version.apply(
                         edit(
-                                new Change.AddRun(100, 1),
-                                new Change.MergeInto(9, 100),
-                                new Change.MergeInto(8, 100),
-                                new Change.AddTable(100, table(101, "a", "c")),
+                                new VersionChange.AddRun(100, 1),
+                                new VersionChange.MergeInto(9, 100),
+                                new VersionChange.MergeInto(8, 100),
+                                new VersionChange.AddTable(100, table(101, "a", "c")),
                                 SampleTables.cut(9, 91, key("d"), 4),
                                 SampleTables.cut(8, 81, key("d"), 6)));
         assertThat(step.runs().stream().filter(run -> run.into() == 100).map(Run::id))
@@ -101,11 +101,11 @@ class VersionTest {
         Version done =
                 step.apply(
                         edit(
-                                new Change.AddTable(100, table(102, "d", "z")),
-                                new Change.RemoveTable(9, 91),
-                                new Change.RemoveTable(8, 81),
-                                new Change.RemoveRun(9),
-                                new Change.RemoveRun(8)));
+                                new VersionChange.AddTable(100, table(102, "d", "z")),
+                                new VersionChange.RemoveTable(9, 91),
+                                new VersionChange.RemoveTable(8, 81),
+                                new VersionChange.RemoveRun(9),
+                                new VersionChange.RemoveRun(8)));
         assertThat(done.runs().stream().map(Run::id)).containsExactly(100L, 5L, 2L);
     }
 
@@ -114,48 +114,55 @@ class VersionTest {
         Version next =
                 version.apply(
                                 edit(
-                                        new Change.AddRun(100, 1),
-                                        new Change.MergeInto(9, 100),
-                                        new Change.MergeInto(8, 100)))
-                        .apply(edit(new Change.AddRun(101, 0)));
+                                        new VersionChange.AddRun(100, 1),
+                                        new VersionChange.MergeInto(9, 100),
+                                        new VersionChange.MergeInto(8, 100)))
+                        .apply(edit(new VersionChange.AddRun(101, 0)));
         assertThat(next.runs().getFirst().id()).isEqualTo(101);
     }
 
     @Test
     void apply_whatDoesNotFit_isRefusedByName() {
-        refused("run 9 cannot be added: there is one already", new Change.AddRun(9, 3));
-        refused("it would be older than run 9", new Change.AddRun(7, 0));
-        refused("levels are 0 to 7", new Change.AddRun(100, 8));
-        refused("levels are 0 to 7", new Change.AddRun(100, -1));
-        refused("ids begin with 1", new Change.AddRun(0, 0));
+        refused("run 9 cannot be added: there is one already", new VersionChange.AddRun(9, 3));
+        refused("it would be older than run 9", new VersionChange.AddRun(7, 0));
+        refused("levels are 0 to 7", new VersionChange.AddRun(100, 8));
+        refused("levels are 0 to 7", new VersionChange.AddRun(100, -1));
+        refused("ids begin with 1", new VersionChange.AddRun(0, 0));
         refused(
                 "run 100 cannot be added at the bottom: run 2 is there",
-                new Change.AddRun(100, Version.BOTTOM));
-        refused("run 5 cannot be removed: it has 1 tables", new Change.RemoveRun(5));
-        refused("there is no run 4", new Change.RemoveRun(4));
-        refused("there is no run 4", new Change.AddTable(4, table(41, "a", "b")));
-        refused("there is no run 4", new Change.MergeInto(4, 2));
-        refused("run 9 cannot be merged into run 4", new Change.MergeInto(9, 4));
-        refused("which is not behind it", new Change.MergeInto(5, 8));
-        refused("which is not behind it", new Change.MergeInto(2, 2));
-        refused("run 8 lies between them", new Change.MergeInto(9, 5));
-        refused("run 5 has it already", new Change.AddTable(5, table(51, "x", "y")));
+                new VersionChange.AddRun(100, Version.BOTTOM));
+        refused("run 5 cannot be removed: it has 1 tables", new VersionChange.RemoveRun(5));
+        refused("there is no run 4", new VersionChange.RemoveRun(4));
+        refused("there is no run 4", new VersionChange.AddTable(4, table(41, "a", "b")));
+        refused("there is no run 4", new VersionChange.MergeInto(4, 2));
+        refused("run 9 cannot be merged into run 4", new VersionChange.MergeInto(9, 4));
+        refused("which is not behind it", new VersionChange.MergeInto(5, 8));
+        refused("which is not behind it", new VersionChange.MergeInto(2, 2));
+        refused("run 8 lies between them", new VersionChange.MergeInto(9, 5));
+        refused("run 5 has it already", new VersionChange.AddTable(5, table(51, "x", "y")));
         refused(
                 "table 51 cannot be in run 9 and in run 5",
-                new Change.AddTable(9, table(51, "x", "y")));
-        refused("tables 22 and 100 of run 2 overlap", new Change.AddTable(2, table(100, "h", "l")));
-        refused("it begins at", new Change.AddTable(5, table(100, "y", "x")));
-        refused("numbers begin with 1", new Change.AddTable(5, table(0, "x", "y")));
-        refused("nothing is in it", new Change.AddTable(5, table(100, key("x"), key("y"), -1)));
+                new VersionChange.AddTable(9, table(51, "x", "y")));
+        refused(
+                "tables 22 and 100 of run 2 overlap",
+                new VersionChange.AddTable(2, table(100, "h", "l")));
+        refused("it begins at", new VersionChange.AddTable(5, table(100, "y", "x")));
+        refused("numbers begin with 1", new VersionChange.AddTable(5, table(0, "x", "y")));
+        refused(
+                "nothing is in it",
+                new VersionChange.AddTable(5, table(100, key("x"), key("y"), -1)));
         TableMeta whole = table(100, "x", "y");
         refused(
                 "of which 3 are cut off",
-                new Change.AddTable(5, new TableMeta(100, whole.properties(), null, 3, List.of())));
+                new VersionChange.AddTable(
+                        5, new TableMeta(100, whole.properties(), null, 3, List.of())));
         refused(
                 "of which 11 are cut off",
-                new Change.AddTable(
+                new VersionChange.AddTable(
                         5, new TableMeta(100, whole.properties(), key("y"), 11, List.of())));
-        refused("table 21 cannot be removed: it is not in run 5", new Change.RemoveTable(5, 21));
+        refused(
+                "table 21 cannot be removed: it is not in run 5",
+                new VersionChange.RemoveTable(5, 21));
         refused("table 21 cannot be cut: it is not in", SampleTables.cut(5, 21, key("b"), 1));
         refused("table 91 cannot be cut at", SampleTables.cut(9, 91, key("b"), 0));
         refused("table 91 cannot be cut at", SampleTables.cut(9, 91, key("i"), 10));
@@ -166,8 +173,8 @@ class VersionTest {
                 SampleTables.cut(9, 91, key("d"), 3));
         refused(
                 "the log cannot begin with",
-                new Change.MoveLog(anchor(5)),
-                new Change.MoveLog(anchor(4)));
+                new VersionChange.MoveLog(anchor(5)),
+                new VersionChange.MoveLog(anchor(4)));
     }
 
     @Test
@@ -176,75 +183,79 @@ class VersionTest {
         Version pointing =
                 version.apply(
                         edit(
-                                new Change.MoveLog(anchor(7)),
-                                new Change.AddSegment(7, 10_000),
-                                new Change.AddSegment(moved, 20_000),
-                                new Change.AddRun(100, 0),
-                                new Change.AddTable(100, pointing(102, "a", "c", 7)),
-                                new Change.AddTable(100, pointing(103, "d", "g", 7, moved))));
+                                new VersionChange.MoveLog(anchor(7)),
+                                new VersionChange.AddSegment(7, 10_000),
+                                new VersionChange.AddSegment(moved, 20_000),
+                                new VersionChange.AddRun(100, 0),
+                                new VersionChange.AddTable(100, pointing(102, "a", "c", 7)),
+                                new VersionChange.AddTable(
+                                        100, pointing(103, "d", "g", 7, moved))));
         assertThat(pointing.segments())
                 .containsExactly(
                         new SegmentMeta(7, 10_000, 4, 4_000),
                         new SegmentMeta(moved, 20_000, 2, 2_000));
         Version cut =
                 pointing.apply(
-                        edit(new Change.CutTable(100, 103, key("e"), 5, List.of(reference(7, 1)))));
+                        edit(
+                                new VersionChange.CutTable(
+                                        100, 103, key("e"), 5, List.of(reference(7, 1)))));
         assertThat(cut.segments().getFirst()).isEqualTo(new SegmentMeta(7, 10_000, 3, 3_000));
         Version emptied =
                 cut.apply(
                         edit(
-                                new Change.CutTable(
+                                new VersionChange.CutTable(
                                         100,
                                         103,
                                         key("f"),
                                         8,
                                         List.of(reference(7, 2), reference(moved, 2))),
-                                new Change.RemoveTable(100, 102)));
+                                new VersionChange.RemoveTable(100, 102)));
         assertThat(emptied.segments()).isEmpty();
     }
 
     @Test
     void apply_pointersThatCannotBe_areRefused() {
         long moved = SegmentId.ofValues(31);
-        Change.AddSegment segment = new Change.AddSegment(moved, 2_500);
-        Change.AddRun run = new Change.AddRun(100, 0);
-        Change.AddTable table = new Change.AddTable(100, pointing(102, "a", "c", moved));
+        VersionChange.AddSegment segment = new VersionChange.AddSegment(moved, 2_500);
+        VersionChange.AddRun run = new VersionChange.AddRun(100, 0);
+        VersionChange.AddTable table =
+                new VersionChange.AddTable(100, pointing(102, "a", "c", moved));
         refused("which is not there", run, table);
         refused("there is one already", segment, segment);
-        refused("of 0 bytes cannot be added", new Change.AddSegment(moved, 0));
+        refused("of 0 bytes cannot be added", new VersionChange.AddSegment(moved, 0));
         refused(
                 "tables point to 4000 bytes of segment",
                 segment,
                 run,
                 table,
-                new Change.AddTable(100, pointing(103, "d", "e", moved)));
+                new VersionChange.AddTable(100, pointing(103, "d", "e", moved)));
         refused(
                 "which is part of the log still",
-                new Change.AddSegment(99, 10_000),
+                new VersionChange.AddSegment(99, 10_000),
                 run,
-                new Change.AddTable(100, pointing(102, "a", "c", 99)));
+                new VersionChange.AddTable(100, pointing(102, "a", "c", 99)));
         refused(
                 "table 102 cannot point to -1 values",
                 segment,
                 run,
                 table,
-                new Change.CutTable(100, 102, key("b"), 5, List.of(reference(moved, 3))));
+                new VersionChange.CutTable(100, 102, key("b"), 5, List.of(reference(moved, 3))));
         refused(
                 "table 102 cannot point to 2 values: it has 1 entries",
                 segment,
                 run,
                 table,
-                new Change.CutTable(100, 102, key("b"), 9, List.of()));
+                new VersionChange.CutTable(100, 102, key("b"), 9, List.of()));
     }
 
     @Test
     void apply_removalOfATargetThatIsStillNeeded_isRefused() {
         refused(
                 "run 9 cannot be merged into run 100",
-                new Change.AddRun(100, 1),
-                new Change.MergeInto(9, 100),
-                new Change.MergeInto(8, 100),
-                new Change.RemoveRun(100));
+                new VersionChange.AddRun(100, 1),
+                new VersionChange.MergeInto(9, 100),
+                new VersionChange.MergeInto(8, 100),
+                new VersionChange.RemoveRun(100));
     }
 
     @Test
@@ -297,7 +308,7 @@ class VersionTest {
 
     /** An edit over few runs, tables and keys, so that much fits and much does not. */
     private static Edit randomEdit(Random random) {
-        List<Change> changes = new ArrayList<>();
+        List<VersionChange> changes = new ArrayList<>();
         for (int i = 1 + random.nextInt(3); i > 0; i--) {
             long run = 1L + random.nextInt(8);
             long number = 1L + random.nextInt(12);
@@ -306,18 +317,21 @@ class VersionTest {
             int[] levels = {0, 0, 1, 7};
             changes.add(
                     switch (random.nextInt(14)) {
-                        case 0, 1 -> new Change.AddRun(run, levels[random.nextInt(levels.length)]);
-                        case 2 -> new Change.RemoveRun(run);
-                        case 3 -> new Change.MergeInto(run, random.nextInt(9));
+                        case 0, 1 ->
+                                new VersionChange.AddRun(
+                                        run, levels[random.nextInt(levels.length)]);
+                        case 2 -> new VersionChange.RemoveRun(run);
+                        case 3 -> new VersionChange.MergeInto(run, random.nextInt(9));
                         case 4, 5, 6 ->
-                                new Change.AddTable(
+                                new VersionChange.AddTable(
                                         run, table(number, place(first), place(last), 10));
-                        case 7 -> new Change.RemoveTable(run, number);
+                        case 7 -> new VersionChange.RemoveTable(run, number);
                         case 8 -> SampleTables.cut(run, number, place(first), random.nextInt(12));
                         case 9, 10 ->
-                                new Change.AddSegment(segment(random), 3000 + random.nextInt(3000));
+                                new VersionChange.AddSegment(
+                                        segment(random), 3000 + random.nextInt(3000));
                         case 11 ->
-                                new Change.AddTable(
+                                new VersionChange.AddTable(
                                         run,
                                         pointing(
                                                 number,
@@ -325,13 +339,13 @@ class VersionTest {
                                                 place(last),
                                                 segment(random)));
                         case 12 ->
-                                new Change.CutTable(
+                                new VersionChange.CutTable(
                                         run,
                                         number,
                                         place(first),
                                         random.nextInt(12),
                                         List.of(reference(segment(random), random.nextInt(3))));
-                        default -> new Change.MoveLog(anchor(random.nextInt(20)));
+                        default -> new VersionChange.MoveLog(anchor(random.nextInt(20)));
                     });
         }
         return new Edit(changes);
@@ -346,13 +360,13 @@ class VersionTest {
         return new BucketKey(key / 10, new byte[] {(byte) (120 + key % 10)});
     }
 
-    private void refused(String words, Change... changes) {
+    private void refused(String words, VersionChange... changes) {
         assertThatThrownBy(() -> version.apply(edit(changes)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(words);
     }
 
-    private static Edit edit(Change... changes) {
+    private static Edit edit(VersionChange... changes) {
         return new Edit(List.of(changes));
     }
 

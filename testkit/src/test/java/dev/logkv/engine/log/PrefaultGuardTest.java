@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A writer, and somebody who stores to the pages in front of him. */
-class FrontierTest {
+class PrefaultGuardTest {
 
     private static final int BYTES = 16 << 20;
     private static final int ROUNDS = 20;
@@ -43,20 +43,20 @@ class FrontierTest {
 
     private static long lostBesideAWriter(StoreFile file, MemorySegment bytes)
             throws InterruptedException, ExecutionException {
-        Frontier frontier = new Frontier(0);
+        PrefaultGuard prefaultGuard = new PrefaultGuard(0);
         AtomicLong taken = new AtomicLong();
         FutureTask<Void> touching =
                 new FutureTask<>(
                         () -> {
                             for (long from = 0; from < BYTES; from = taken.get()) {
-                                frontier.touch(file, bytes, from, from + (256 << 10));
+                                prefaultGuard.touch(file, bytes, from, from + (256 << 10));
                             }
                             return null;
                         });
         Thread.ofPlatform().start(touching);
         for (long at = 0; at < BYTES; at += 64) {
             if (at + 64 > taken.get()) {
-                taken.set(frontier.take(at + 64));
+                taken.set(prefaultGuard.take(at + 64));
             }
             bytes.set(ValueLayout.JAVA_LONG, at, -1);
         }
@@ -77,7 +77,7 @@ class FrontierTest {
                 Arena arena = Arena.ofShared()) {
             file.allocate(0, length);
             MemorySegment bytes = file.map(length, true, arena).fill((byte) 1);
-            new Frontier(5000).touch(file, bytes, 100, Long.MAX_VALUE);
+            new PrefaultGuard(5000).touch(file, bytes, 100, Long.MAX_VALUE);
 
             assertThat(bytes.asSlice(0, 5000).toArray(ValueLayout.JAVA_BYTE)).containsOnly(1);
             assertThat(bytes.asSlice(5000).toArray(ValueLayout.JAVA_BYTE)).containsOnly(0);
@@ -93,7 +93,7 @@ class FrontierTest {
                 Arena arena = Arena.ofShared()) {
             file.extend(length);
             MemorySegment bytes = file.map(length, true, arena);
-            assertThat(new Frontier(0).touch(file, bytes, 0, length)).isEqualTo(length);
+            assertThat(new PrefaultGuard(0).touch(file, bytes, 0, length)).isEqualTo(length);
         }
     }
 

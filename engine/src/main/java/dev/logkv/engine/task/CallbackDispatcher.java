@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>There is a thread only while there is something to hand over. Each thread sees what the code
  * did on the one before. May be used by many threads, the receiver's own too.
  */
-final class Courier<T> {
+final class CallbackDispatcher<T> {
 
     /** So many wait at most: whoever is further behind does not read them any more. */
     static final int WAITING_MAX = 1_000;
@@ -33,7 +33,7 @@ final class Courier<T> {
      * @param name of the thread
      * @param receiver what it throws is ignored, so it tells of it itself
      */
-    Courier(Scheduler scheduler, String name, Consumer<? super T> receiver) {
+    CallbackDispatcher(Scheduler scheduler, String name, Consumer<? super T> receiver) {
         this.scheduler = scheduler;
         this.name = name;
         this.receiver = receiver;

@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.UUID;
 
 /** One thing that an {@link Edit} changes. */
-public sealed interface Change {
+public sealed interface VersionChange {
 
     /** Adds an empty run. */
-    record AddRun(long id, int level) implements Change {}
+    record AddRun(long id, int level) implements VersionChange {}
 
     /** Removes a run, which has no tables any more. */
-    record RemoveRun(long id) implements Change {}
+    record RemoveRun(long id) implements VersionChange {}
 
     /** Marks a run as being merged into another one, or as not being merged if that is 0. */
-    record MergeInto(long id, long into) implements Change {}
+    record MergeInto(long id, long into) implements VersionChange {}
 
     /** Adds a table to a run. */
-    record AddTable(long run, TableMeta table) implements Change {}
+    record AddTable(long run, TableMeta table) implements VersionChange {}
 
     /** Removes a table from a run. */
-    record RemoveTable(long run, long number) implements Change {}
+    record RemoveTable(long run, long number) implements VersionChange {}
 
     /**
      * Cuts off the front of a table: nothing before a place is read any more.
@@ -36,7 +36,7 @@ public sealed interface Change {
             BucketKey from,
             long cutEntries,
             List<ValueReference> cutReferences)
-            implements Change {
+            implements VersionChange {
 
         public CutTable {
             cutReferences = List.copyOf(cutReferences);
@@ -44,11 +44,11 @@ public sealed interface Change {
     }
 
     /** Adds a segment that tables point to. It leaves the version with the last such table. */
-    record AddSegment(long id, long fileBytes) implements Change {}
+    record AddSegment(long id, long fileBytes) implements VersionChange {}
 
     /** Moves the beginning of the log forwards: everything before it is in tables. */
-    record MoveLog(LogAnchor anchor) implements Change {}
+    record MoveLog(LogAnchor anchor) implements VersionChange {}
 
     /** Says that this is a copy of a store, which goes on by itself. */
-    record Branch(UUID id) implements Change {}
+    record Branch(UUID id) implements VersionChange {}
 }

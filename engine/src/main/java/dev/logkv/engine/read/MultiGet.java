@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * that way is exact where it can be, and left to {@link ReadPath} where a search is not as simple.
  * For one thread.
  */
-final class ReadAhead {
+final class MultiGet {
 
     /** More keys than memory serves at a time, few enough for all that they read to stay. */
     static final int KEYS = 128;
@@ -59,7 +59,7 @@ final class ReadAhead {
     /**
      * @param keys how many are looked for at a time, at most
      */
-    ReadAhead(View view, int bucket, long hashSeed, int keys) {
+    MultiGet(View view, int bucket, long hashSeed, int keys) {
         this.view = view;
         this.bucket = bucket;
         this.hashSeed = hashSeed;

@@ -13,7 +13,7 @@ import dev.logkv.engine.task.Scheduler;
  * <p>The system may write such a page twice. So this is done for buffered writers only, and only as
  * far ahead as they come soon.
  */
-public final class PagesAhead {
+public final class PagePrefaulter {
 
     /** So often a writer has this run, in bytes. */
     static final long STEP_BYTES = 1 << 20;
@@ -55,7 +55,7 @@ public final class PagesAhead {
     /** The same for the segment after it. */
     private long doneNext;
 
-    public PagesAhead(Log log, SegmentSupply supply, Scheduler scheduler) {
+    public PagePrefaulter(Log log, SegmentSupply supply, Scheduler scheduler) {
         this.log = log;
         this.supply = supply;
         this.scheduler = scheduler;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * somebody is told where. So whoever looks for what is whole meets damage that he can go around,
  * and not an error that ends his work. Nothing can be changed.
  */
-public final class ReadableDirectory extends ReadOnlyDirectory {
+public final class SalvageDirectory extends ReadOnlyDirectory {
 
     /** Is told of what cannot be read. */
     @FunctionalInterface
@@ -36,7 +36,7 @@ public final class ReadableDirectory extends ReadOnlyDirectory {
      * @param isSearched of which files the whole is read before they are mapped; others are mapped
      *     as they are
      */
-    public ReadableDirectory(Directory directory, Predicate<String> isSearched, Listener listener) {
+    public SalvageDirectory(Directory directory, Predicate<String> isSearched, Listener listener) {
         super(directory);
         this.directory = directory;
         this.isSearched = isSearched;

@@ -21,13 +21,13 @@ import java.util.Map;
  * keep deletions, and the sequence numbers of all operations, that are newer than the oldest one
  * there.
  */
-public final class Changes {
+public final class ConflictChecker {
 
     private final ReadState state;
     private final Health health;
     private final long hashSeed;
 
-    public Changes(ReadState state, Health health, long hashSeed) {
+    public ConflictChecker(ReadState state, Health health, long hashSeed) {
         this.state = state;
         this.health = health;
         this.hashSeed = hashSeed;

@@ -12,7 +12,7 @@ package dev.logkv.engine.compaction;
  * @param wantedBytes how much more space a refused writer needs, or 0
  * @param scans about how many scans the store serves between two flushes
  */
-public record Moment(
+public record PickerInput(
         long oldestSnapshot,
         long nowMillis,
         boolean idle,

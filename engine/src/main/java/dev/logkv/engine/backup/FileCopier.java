@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  * Reads, compares and copies parts of files through a buffer, and tells how far that has come.
  * Engine threads only; for one thread.
  */
-final class Passage {
+final class FileCopier {
 
     private final ProgressListener listener;
     private final byte[] buffer = new byte[StoreFile.CALL_BYTES];
@@ -27,7 +27,7 @@ final class Passage {
     /**
      * @param total how many bytes will pass, or be {@linkplain #skip left out}
      */
-    Passage(ProgressListener listener, long total) {
+    FileCopier(ProgressListener listener, long total) {
         this.listener = listener;
         this.total = total;
     }

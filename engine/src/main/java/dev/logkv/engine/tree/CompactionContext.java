@@ -11,7 +11,7 @@ import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.version.Change;
+import dev.logkv.engine.version.VersionChange;
 import dev.logkv.engine.write.Reclaimer;
 import dev.logkv.engine.write.SpaceWait;
 import dev.logkv.engine.write.Throttle;
@@ -23,7 +23,7 @@ import java.util.Locale;
  * What flushes and merges have in common: what they work on, whether they should, and how their
  * results are installed.
  */
-public record Upkeep(
+public record CompactionContext(
         Directory directory,
         TableSet tables,
         ReadState state,
@@ -31,7 +31,7 @@ public record Upkeep(
         Reclaimer reclaimer,
         Leaks leaks,
         Throttle throttle,
-        Room room,
+        DiskBudget diskBudget,
         SpaceWait spaceWait,
         Health health,
         Scheduler scheduler,
@@ -71,7 +71,7 @@ public record Upkeep(
 
     static long bytes(Outcome outcome) {
         return outcome.tables().stream().mapToLong(table -> table.properties().fileBytes()).sum()
-                + outcome.segments().stream().mapToLong(Change.AddSegment::fileBytes).sum();
+                + outcome.segments().stream().mapToLong(VersionChange.AddSegment::fileBytes).sum();
     }
 
     long freeBytes() throws IOException {

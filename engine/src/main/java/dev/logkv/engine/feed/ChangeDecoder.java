@@ -15,13 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the operations of a batch into what users see of them. For one thread. */
-final class Changes {
+final class ChangeDecoder {
 
     private final BucketNames names;
     private final Operation operation = new Operation();
     private final List<String> created = new ArrayList<>();
 
-    Changes(BucketNames names) {
+    ChangeDecoder(BucketNames names) {
         this.names = names;
     }
 

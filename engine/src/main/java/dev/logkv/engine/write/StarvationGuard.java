@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * other writes to that wait before they begin: for a moment only, and with no lock held. One
  * transaction at a time has precedence.
  */
-public final class Precedence {
+public final class StarvationGuard {
 
     /** For how long one transaction has precedence at most, beside what the device takes. */
     private static final long MILLIS_MAX = 100;
@@ -32,7 +32,7 @@ public final class Precedence {
     /** Who has precedence, or null; a writer looks here before {@link #giveWay}. */
     volatile @Nullable Turn turn;
 
-    public Precedence(Scheduler scheduler, Measures measures) {
+    public StarvationGuard(Scheduler scheduler, Measures measures) {
         this.scheduler = scheduler;
         this.measures = measures;
     }
@@ -78,7 +78,7 @@ public final class Precedence {
 
         @Override
         public void close() {
-            synchronized (Precedence.this) {
+            synchronized (StarvationGuard.this) {
                 if (turn == this) {
                     turn = null;
                 }

@@ -20,7 +20,7 @@ import java.io.IOException;
  * back. All of it follows from what is free at the moment, and what the store has. Engine threads
  * only.
  */
-public final class Room implements SegmentSupply.Space {
+public final class DiskBudget implements SegmentSupply.Space {
 
     /** What is kept for deletions when all other writers are refused, in the least segments. */
     private static final int DELETIONS = 4;
@@ -39,7 +39,7 @@ public final class Room implements SegmentSupply.Space {
      * @param tools for any room
      * @param finished files that go when space is short
      */
-    public Room(
+    public DiskBudget(
             Directory directory,
             Options options,
             TableSet tables,

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  * least one of them sees the other: the writer waits then, and the other one leaves the page to
  * him.
  */
-final class Frontier {
+final class PrefaultGuard {
 
     /** The writer takes at least so much at a time, so that he seldom has to look. */
     private static final long STEP_BYTES = 64 << 10;
@@ -32,7 +32,7 @@ final class Frontier {
     /**
      * @param taken where the segment has been stored to
      */
-    Frontier(long taken) {
+    PrefaultGuard(long taken) {
         this.taken = taken;
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * same order: it is all zeros on the device before it gets the header that the {@link LogAnchor}
  * tells.
  */
-final class LogMending {
+final class TornTailRepair {
 
     private static final long REWRITE_BYTES_MAX = 1 << 20;
 
@@ -42,7 +42,7 @@ final class LogMending {
      *     what new segments get
      * @param sink is told of a segment that is started again
      */
-    LogMending(
+    TornTailRepair(
             Directory directory,
             List<SegmentImage> images,
             LogInspection inspection,

@@ -5,20 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** For whom pages are made ready, and how many. */
-class PagesAheadTest {
+class PagePrefaulterTest {
 
     @Test
     void bytes_ofAFastWriter_areWhatHeWritesSoon() {
-        assertThat(PagesAhead.bytesAhead(PagesAhead.STEP_BYTES, 10)).isEqualTo(15_728_550);
+        assertThat(PagePrefaulter.bytesAhead(PagePrefaulter.STEP_BYTES, 10)).isEqualTo(15_728_550);
     }
 
     @Test
     void bytes_withinOneTickOfTheClock_areAsOfAMillisecond() {
-        assertThat(PagesAhead.bytesAhead(50_000, 0)).isEqualTo(PagesAhead.bytesAhead(50_000, 1));
+        assertThat(PagePrefaulter.bytesAhead(50_000, 0))
+                .isEqualTo(PagePrefaulter.bytesAhead(50_000, 1));
     }
 
     @Test
     void bytes_ofASlowWriter_areNone() {
-        assertThat(PagesAhead.bytesAhead(PagesAhead.STEP_BYTES, 1_000)).isZero();
+        assertThat(PagePrefaulter.bytesAhead(PagePrefaulter.STEP_BYTES, 1_000)).isZero();
     }
 }
