@@ -32,6 +32,8 @@ module dev.logkv {
     exports dev.logkv.engine.log to
             dev.logkv.cli,
             dev.logkv.testkit;
+    exports dev.logkv.engine.log.retention to
+            dev.logkv.cli;
     exports dev.logkv.engine.measure to
             dev.logkv.testkit;
     exports dev.logkv.engine.memtable to

@@ -27,6 +27,9 @@ final class LayerRule {
                     Set.of("typed"),
                     Set.of("entry"),
                     Set.of("log", "memtable", "table"),
+                    Set.of("log.retention", "log.values"),
+                    Set.of("log.recovery"),
+                    Set.of("log.tailing"),
                     Set.of("version"),
                     Set.of("compaction"),
                     Set.of("admin"),
@@ -131,7 +134,8 @@ final class LayerRule {
     }
 
     /**
-     * {@code dev.logkv.engine.table.block} is table; the API is itself; others stay as they are.
+     * Returns the name under which a package appears in the layers. A sub-package that is not
+     * listed belongs to its parent.
      */
     private static String noun(String packageName) {
         if (!packageName.startsWith(ENGINE + ".")) {
@@ -139,7 +143,7 @@ final class LayerRule {
         }
         String rest = packageName.substring(ENGINE.length() + 1);
         int dot = rest.indexOf('.');
-        return dot < 0 ? rest : rest.substring(0, dot);
+        return dot < 0 || layerOf(rest) >= 0 ? rest : rest.substring(0, dot);
     }
 
     /** The part of a qualified name before its first type, which starts with a capital. */

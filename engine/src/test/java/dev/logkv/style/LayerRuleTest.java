@@ -45,6 +45,7 @@ class LayerRuleTest {
         "dev.logkv.engine.fs,         dev.logkv.engine.codec.Varint",
         "dev.logkv.engine.log,        dev.logkv.engine.memtable.Memtable",
         "dev.logkv.engine.log,        dev.logkv.engine.memtable.*",
+        "dev.logkv.engine.log,        dev.logkv.engine.log.recovery.LogRecovery",
         "dev.logkv.engine.table.block, dev.logkv.engine.log.Segment",
         "dev.logkv.engine.admin,      dev.logkv.engine.store.Store",
         "dev.logkv.engine.store,      dev.logkv.engine.unheard.Of",

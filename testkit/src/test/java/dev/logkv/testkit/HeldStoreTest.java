@@ -7,7 +7,7 @@ import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.Holds;
+import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.store.StoreAccess;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -88,7 +88,7 @@ final class SeededBugs {
                         "crash puts of both kinds"),
                 SeededBug.of(
                         "a segment gets its name before its bytes are durable",
-                        "log/SegmentFactory.java",
+                        "log/retention/SegmentFactory.java",
                         """
                         file.force(bytes.asSlice(0, SegmentHeader.BYTES));
                         directory.rename""",
@@ -96,7 +96,7 @@ final class SeededBugs {
                         "crash rolls"),
                 SeededBug.of(
                         "the name of a new segment is not synced",
-                        "log/SegmentFactory.java",
+                        "log/retention/SegmentFactory.java",
                         """
                         directory.rename(unfinished, SegmentFiles.name(number));
                         name = SegmentFiles.name(number);
@@ -107,7 +107,7 @@ final class SeededBugs {
                         "crash rolls"),
                 SeededBug.of(
                         "a recycled segment gets its name before it has lost its old header",
-                        "log/SegmentFactory.java",
+                        "log/retention/SegmentFactory.java",
                         "file.forceFirst(bytes, SegmentHeader.BYTES);",
                         "",
                         "crash flushes",
@@ -162,19 +162,19 @@ final class SeededBugs {
                         "damage of the log"),
                 SeededBug.of(
                         "damage to what was durable is cut off as a torn tail",
-                        "log/LogInspection.java",
+                        "log/recovery/LogInspection.java",
                         "if (witnessed > damage.position()) {",
                         "if (witnessed > damage.position() + Integer.MAX_VALUE) {",
                         "damage of the log"),
                 SeededBug.of(
                         "a torn tail is refused as damage",
-                        "log/LogInspection.java",
+                        "log/recovery/LogInspection.java",
                         "if (witnessed > damage.position()) {",
                         "if (witnessed >= 0) {",
                         "crash puts, buffered"),
                 SeededBug.of(
                         "a hole in the chain of segments is stepped over",
-                        "log/LogInspection.java",
+                        "log/recovery/LogInspection.java",
                         """
                         if (!scanned.isEmpty() && !continues(header, scanned.getLast())) {
                             return;""",
@@ -185,31 +185,31 @@ final class SeededBugs {
                         "crash rolls"),
                 SeededBug.of(
                         "what lies behind a torn record is not filled with zeros",
-                        "log/TornTailRepair.java",
+                        "log/recovery/TornTailRepair.java",
                         "if (!last.scanner().isZeroToLimit()) {",
                         "if (last.scanner().end() < 0) {",
                         "crash puts over pages"),
                 SeededBug.of(
                         "records behind a hole are not looked for",
-                        "log/LogInspection.java",
+                        "log/recovery/LogInspection.java",
                         "boolean isFollowed = !scanner.isZeroToLimit() && scanner.isFollowed();",
                         "boolean isFollowed = scanner.end() < 0;",
                         "damage of the log"),
                 SeededBug.of(
                         "segments behind a cut stay",
-                        "log/TornTailRepair.java",
+                        "log/recovery/TornTailRepair.java",
                         "if (image.number() > last.number()) {",
                         "if (image.number() < 0) {",
                         "crash rolls"),
                 SeededBug.of(
                         "what recovery has read is not made durable",
-                        "log/TornTailRepair.java",
+                        "log/recovery/TornTailRepair.java",
                         "makeDurable(scanned, inspection.durablePosition());",
                         "",
                         "crash rolls"),
                 SeededBug.of(
                         "recovery forces what it has read, but does not write it again",
-                        "log/TornTailRepair.java",
+                        "log/recovery/TornTailRepair.java",
                         "image.writeAgain(from, piece);",
                         "",
                         "faults puts, durable"));
@@ -400,7 +400,7 @@ final class SeededBugs {
                         "faults large values"),
                 SeededBug.of(
                         "a segment that values were moved into is not forced",
-                        "log/ValueSegmentWriter.java",
+                        "log/values/ValueSegmentWriter.java",
                         """
                         file.force();
                         finished = true;""",
@@ -441,7 +441,7 @@ final class SeededBugs {
                         "model"),
                 SeededBug.of(
                         "values are not looked at before they are moved",
-                        "log/ValueSegment.java",
+                        "log/values/ValueSegment.java",
                         "(!fresh || scarce) && ",
                         "scarce && ",
                         "damage of values"));
@@ -522,19 +522,19 @@ final class SeededBugs {
                         "holds"),
                 SeededBug.of(
                         "a hold gets its name before its bytes are durable",
-                        "log/Holds.java",
+                        "log/retention/Holds.java",
                         "file.force();",
                         "",
                         "holds"),
                 SeededBug.of(
                         "an open deletes what is held",
-                        "log/FinishedSegments.java",
+                        "log/retention/FinishedSegments.java",
                         "if (!isHeldNow()) {",
                         "if (isHeldNow() || !isHeld()) {",
                         "holds"),
                 SeededBug.of(
                         "a reader of the log gives out what can still be lost",
-                        "log/BatchReader.java",
+                        "log/tailing/BatchReader.java",
                         "Math.max(durablePosition, ahead.record().durablePosition())",
                         "Math.max(durablePosition, ahead.endPosition())",
                         "readers"));

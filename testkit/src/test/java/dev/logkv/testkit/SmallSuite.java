@@ -1,7 +1,7 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.log.BatchReaderModelTest;
-import dev.logkv.engine.log.HoldCrashTest;
+import dev.logkv.engine.log.retention.HoldCrashTest;
+import dev.logkv.engine.log.tailing.BatchReaderModelTest;
 import dev.logkv.engine.store.StoreAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -17,7 +17,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.Holds;
+import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.store.StoreAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;

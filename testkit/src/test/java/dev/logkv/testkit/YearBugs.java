@@ -81,7 +81,7 @@ final class YearBugs {
                         "Mode.SHARED"),
                 bug(
                         "an idle feed is lost",
-                        "log/LogGap.java",
+                        "log/retention/LogGap.java",
                         "header.firstSequence() > wanted.nextSequence()",
                         "!continues(header, wanted)"));
     }

@@ -1,8 +1,8 @@
 package dev.logkv.engine.admin;
 
-import dev.logkv.engine.log.LogSink;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.recovery.LogSink;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
 import java.lang.foreign.MemorySegment;

@@ -2,9 +2,9 @@ package dev.logkv.engine.admin;
 
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.Holds;
-import dev.logkv.engine.log.LoadedFiles;
 import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.retention.Holds;
+import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.version.ManifestFiles;
 import java.io.IOException;

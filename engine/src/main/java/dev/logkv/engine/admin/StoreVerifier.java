@@ -9,7 +9,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.SalvageDirectory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.log.StoredLog;
+import dev.logkv.engine.log.recovery.StoredLog;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.version.ManifestFiles;
 import dev.logkv.engine.version.Run;

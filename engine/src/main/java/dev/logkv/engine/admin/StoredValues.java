@@ -5,7 +5,7 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.ValuePointer;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegment;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

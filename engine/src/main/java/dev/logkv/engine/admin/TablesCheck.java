@@ -7,7 +7,7 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.version.Run;

@@ -5,7 +5,7 @@ import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.LogGap;
+import dev.logkv.engine.log.retention.LogGap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

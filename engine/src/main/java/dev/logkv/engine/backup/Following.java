@@ -6,7 +6,7 @@ import dev.logkv.ProgressListener;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.Hold;
+import dev.logkv.engine.log.retention.Hold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentHeader;
-import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegment;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -5,7 +5,7 @@ import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.log.LostFeeds;
+import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.ValuePointer;
-import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.version.TableMeta;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
 
 /** The files of a version, open for reading. */

@@ -7,7 +7,7 @@ import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.log.BatchReader;
+import dev.logkv.engine.log.tailing.BatchReader;
 import dev.logkv.engine.read.StoreCursor;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.feed;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.log.Hold;
-import dev.logkv.engine.log.Holds;
 import dev.logkv.engine.log.LogPosition;
-import dev.logkv.engine.log.LostFeeds;
+import dev.logkv.engine.log.retention.Hold;
+import dev.logkv.engine.log.retention.Holds;
+import dev.logkv.engine.log.retention.LostFeeds;
 import java.io.IOException;
 
 /** The hold of an open feed. Changes are durable on return. Engine threads only, one at a time. */

@@ -2,8 +2,8 @@ package dev.logkv.engine.feed;
 
 import dev.logkv.FeedLost;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.log.LogGap;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.retention.LogGap;
 import org.jspecify.annotations.Nullable;
 
 /** Creates each {@link FeedLost}, with its cause and the remedy. */

@@ -1,10 +1,10 @@
 package dev.logkv.engine.feed;
 
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.LoadedFiles;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.retention.LoadedFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

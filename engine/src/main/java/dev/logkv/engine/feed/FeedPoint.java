@@ -1,8 +1,8 @@
 package dev.logkv.engine.feed;
 
 import dev.logkv.FeedPosition;
-import dev.logkv.engine.log.BatchReader;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.tailing.BatchReader;
 import java.util.HexFormat;
 import java.util.UUID;
 

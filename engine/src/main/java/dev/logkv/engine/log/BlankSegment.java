@@ -18,7 +18,7 @@ public record BlankSegment(
         long number, StoreFile file, MemorySegment bytes, Arena arena, PrefaultGuard prefaultGuard)
         implements AutoCloseable {
 
-    BlankSegment(long number, StoreFile file, MemorySegment bytes, Arena arena) {
+    public BlankSegment(long number, StoreFile file, MemorySegment bytes, Arena arena) {
         this(number, file, bytes, arena, new PrefaultGuard(SegmentHeader.BYTES));
     }
 

@@ -51,7 +51,7 @@ public record LogAnchor(
      *
      * @param capacity length of the file in bytes
      */
-    SegmentHeader header(UUID storeId, long createdMillis, long capacity) {
+    public SegmentHeader header(UUID storeId, long createdMillis, long capacity) {
         return new SegmentHeader(
                 storeId,
                 number,

@@ -15,7 +15,7 @@ public record LogPosition(long segment, long offset, long nextSequence) {
     }
 
     /** Returns the beginning of a segment. */
-    static LogPosition at(SegmentHeader header) {
+    public static LogPosition at(SegmentHeader header) {
         return at(LogAnchor.at(header));
     }
 }

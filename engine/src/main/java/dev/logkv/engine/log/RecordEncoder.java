@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  * caller's arrays meanwhile, and a checksum that does not match the bytes would turn into a damaged
  * log. A record longer than the array passes through it piece by piece. For one thread at a time.
  */
-final class RecordEncoder {
+public final class RecordEncoder {
 
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -138,14 +138,14 @@ final class RecordEncoder {
     }
 
     /** Returns what the checksums of a segment's records are mixed with. */
-    static long seed(UUID storeId, long segment) {
+    public static long seed(UUID storeId, long segment) {
         return mix(
                 storeId.getMostSignificantBits()
                         ^ mix(storeId.getLeastSignificantBits() ^ mix(segment)));
     }
 
     /** Returns the checksum to store, from the CRC32C of the record's bytes. */
-    static int checksum(long crc, long seed, long offset) {
+    public static int checksum(long crc, long seed, long offset) {
         return (int) (crc ^ mix(seed + offset * OFFSET_STEP));
     }
 

@@ -17,21 +17,21 @@ package dev.logkv.engine.log;
  * <p>The checksum is mixed with the store, the segment's number and the record's offset: bytes of a
  * recycled file, of another store, or of a segment that somebody stored as a value never pass.
  */
-final class RecordFormat {
+public final class RecordFormat {
 
-    static final int CHECKSUM = 0;
-    static final int LENGTH = 4;
-    static final int SEQUENCE_DELTA = 8;
-    static final int TIME_DELTA = 12;
-    static final int DURABLE_DISTANCE = 16;
+    public static final int CHECKSUM = 0;
+    public static final int LENGTH = 4;
+    public static final int SEQUENCE_DELTA = 8;
+    public static final int TIME_DELTA = 12;
+    public static final int DURABLE_DISTANCE = 16;
 
     /** Bytes before the operations. On disk: never change. */
-    static final int HEADER_BYTES = 20;
+    public static final int HEADER_BYTES = 20;
 
     /**
      * Durable distance of a record that knows of nothing durable in reach. On disk: never change.
      */
-    static final int DURABLE_UNKNOWN = -1;
+    public static final int DURABLE_UNKNOWN = -1;
 
     /** The largest delta of a sequence number or a time: 32 bits, unsigned. */
     static final long DELTA_MAX = 0xFFFF_FFFFL;

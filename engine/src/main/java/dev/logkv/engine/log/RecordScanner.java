@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the records of a segment one after the other and checks each completely: length, checksum,
  * sequence number, operations. Stops at the first bytes that are not the next record, and says why;
- * what that means is for {@link LogRecovery} to judge.
+ * what that means is for {@code LogRecovery} to judge.
  *
  * <p>Bytes are copied before they are checksummed: CRC32C over a mapping whose file was truncated
  * kills the JVM, a copy throws an error that can be caught.
@@ -30,7 +30,7 @@ public final class RecordScanner {
     private final MemorySegment bytes;
 
     /** Has a part of a segment in memory, before it is touched in the mapping. */
-    interface Loader {
+    public interface Loader {
         void load(long from, long to);
     }
 
@@ -82,12 +82,12 @@ public final class RecordScanner {
     }
 
     /** As above, for a whole file that may not be in memory: loads each part before it is read. */
-    RecordScanner(SegmentImage image, SegmentHeader header) {
+    public RecordScanner(SegmentImage image, SegmentHeader header) {
         this(image.bytes(), image, image::load, header, image.bytes().byteSize());
     }
 
     /** As above, without an image. */
-    RecordScanner(MemorySegment bytes, Loader loader, SegmentHeader header) {
+    public RecordScanner(MemorySegment bytes, Loader loader, SegmentHeader header) {
         this(bytes, null, loader, header, bytes.byteSize());
     }
 
@@ -130,7 +130,7 @@ public final class RecordScanner {
      *
      * @param sequence number of its first operation
      */
-    void moveTo(long record, long sequence) {
+    public void moveTo(long record, long sequence) {
         end = record;
         nextSequence = sequence;
     }
@@ -191,7 +191,7 @@ public final class RecordScanner {
      * Looks for whole records at every offset that knew of a durable log position beyond one, and
      * returns the greatest such position; 0 if there is none.
      */
-    long durablePositionAnywhere(long beyond) throws IOException {
+    public long durablePositionAnywhere(long beyond) throws IOException {
         long greatest = 0;
         long at = nextPlausible(SegmentHeader.BYTES);
         while (at < limit) {
@@ -223,7 +223,7 @@ public final class RecordScanner {
     }
 
     /** Returns whether the records ended at the zero length that terminates a sealed segment. */
-    boolean isAtEndOfSealed() throws IOException {
+    public boolean isAtEndOfSealed() throws IOException {
         try {
             long at = end + RecordFormat.LENGTH;
             boolean isEnd = at + Integer.BYTES > limit || bytes.get(Layouts.U32, at) == 0;
@@ -235,7 +235,7 @@ public final class RecordScanner {
     }
 
     /** Returns whether a whole record lies somewhere after the place where the records ended. */
-    boolean isFollowed() throws IOException {
+    public boolean isFollowed() throws IOException {
         return nextWhole() < limit;
     }
 
@@ -243,7 +243,7 @@ public final class RecordScanner {
      * Returns the number of a later segment of which a record was met in the search for those of
      * this one, or 0. A store never has such a file: it was used again while somebody copied it.
      */
-    long laterUse() {
+    public long laterUse() {
         return laterUse;
     }
 
@@ -253,7 +253,7 @@ public final class RecordScanner {
      *
      * @return whether {@link #next} will find one
      */
-    boolean resume() throws IOException {
+    public boolean resume() throws IOException {
         long at = nextWhole();
         if (at == limit) {
             return false;
@@ -431,7 +431,7 @@ public final class RecordScanner {
     }
 
     /** Returns whether only zeros follow the place where the records ended. */
-    boolean isZeroToLimit() throws IOException {
+    public boolean isZeroToLimit() throws IOException {
         if (zerosFrom != end) { // or it was asked before
             try {
                 boolean zero =
@@ -463,7 +463,7 @@ public final class RecordScanner {
     }
 
     /** Returns where the last record with operations ends; marks may follow. */
-    long operationsEnd() {
+    public long operationsEnd() {
         return operationsEnd;
     }
 
@@ -492,7 +492,7 @@ public final class RecordScanner {
         return durablePosition;
     }
 
-    int lastChecksum() {
+    public int lastChecksum() {
         return lastChecksum;
     }
 

@@ -18,7 +18,7 @@ public final class RecycleGuard {
 
     private final Segment[] log;
 
-    RecycleGuard(Segment[] log) {
+    public RecycleGuard(Segment[] log) {
         this.log = log;
     }
 
@@ -34,7 +34,7 @@ public final class RecycleGuard {
     }
 
     /** Does the same for one mapped segment. */
-    static void check(MemorySegment bytes, long number) {
+    public static void check(MemorySegment bytes, long number) {
         if (isRecycled(bytes, number)) {
             throw recycled(number, "call refresh() and read again, with a new snapshot or cursor");
         }
@@ -50,7 +50,7 @@ public final class RecycleGuard {
         }
     }
 
-    static boolean isRecycled(MemorySegment bytes, long number) {
+    public static boolean isRecycled(MemorySegment bytes, long number) {
         VarHandle.loadLoadFence();
         long found = Envelope.fileNumber(bytes);
         MappedReads.settle();

@@ -103,7 +103,7 @@ public final class Segment {
     }
 
     /** Starts a blank segment: stores its header, which becomes durable with the first sync. */
-    static Segment start(BlankSegment blank, SegmentHeader header) {
+    public static Segment start(BlankSegment blank, SegmentHeader header) {
         header.write(blank.bytes());
         MappedReads.settle();
         int checksum = SegmentHeader.checksum(blank.bytes());
@@ -119,7 +119,7 @@ public final class Segment {
     }
 
     /** Takes over a segment whose records a scanner has read to their end. */
-    static Segment resume(
+    public static Segment resume(
             SegmentHeader header,
             StoreFile file,
             MemorySegment bytes,
@@ -137,7 +137,7 @@ public final class Segment {
     }
 
     /** Takes over where a scanner is that has read on since. */
-    void follow(RecordScanner scanned) {
+    public void follow(RecordScanner scanned) {
         lastChecksum = scanned.lastChecksum();
         lastTimeDelta = scanned.lastTimeDelta();
         USED_BYTES.setRelease(this, scanned.end());
@@ -180,7 +180,7 @@ public final class Segment {
     }
 
     /** Returns the log position of the end of the last record. */
-    long endPosition() {
+    public long endPosition() {
         return basePosition + usedBytes;
     }
 

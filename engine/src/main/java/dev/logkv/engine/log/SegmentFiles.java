@@ -37,11 +37,11 @@ public final class SegmentFiles {
     }
 
     /** Name of a segment while it is being prepared. */
-    static String unfinishedName(long number) {
+    public static String unfinishedName(long number) {
         return NumberedName.of(number, UNFINISHED);
     }
 
-    static boolean isUnfinished(String name) {
+    public static boolean isUnfinished(String name) {
         return NumberedName.number(name, UNFINISHED).isPresent();
     }
 

@@ -59,7 +59,7 @@ public record SegmentHeader(
     private static final int CHECKSUM = 92;
 
     /** Writes this header to the start of a file's bytes. */
-    void write(MemorySegment bytes) {
+    public void write(MemorySegment bytes) {
         Envelope.write(bytes, Envelope.KIND_SEGMENT, VERSION, BYTES, storeId, number);
         bytes.set(Layouts.U64, FIRST_SEQUENCE, firstSequence);
         bytes.set(Layouts.U64, BASE_POSITION, basePosition);
@@ -119,7 +119,7 @@ public record SegmentHeader(
      * Writes, where the header of a segment was, that the file is another one now and has none yet,
      * and that no record follows. What lies after it stays: its checksums fit its old number only.
      */
-    static void writeRecycled(MemorySegment bytes, long number) {
+    public static void writeRecycled(MemorySegment bytes, long number) {
         bytes.asSlice(0, BYTES + RecordFormat.HEADER_BYTES).fill((byte) 0);
         bytes.set(Layouts.U64, 0, RECYCLED_MAGIC);
         bytes.set(Layouts.U64, RECYCLED_NUMBER, number);
@@ -146,7 +146,7 @@ public record SegmentHeader(
     }
 
     /** Returns this header for a file of another length. */
-    SegmentHeader withCapacity(long bytes) {
+    public SegmentHeader withCapacity(long bytes) {
         return new SegmentHeader(
                 storeId,
                 number,
@@ -160,7 +160,7 @@ public record SegmentHeader(
     }
 
     /** Returns this header for operations from another number on. */
-    SegmentHeader withFirstSequence(long sequence) {
+    public SegmentHeader withFirstSequence(long sequence) {
         return new SegmentHeader(
                 storeId,
                 number,

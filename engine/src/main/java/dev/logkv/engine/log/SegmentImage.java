@@ -19,14 +19,14 @@ import java.util.Locale;
  * @param bytes the whole file
  * @param arena owns the mapping
  */
-record SegmentImage(
+public record SegmentImage(
         Directory directory, long number, StoreFile file, MemorySegment bytes, Arena arena) {
 
     /** Indexes have 32 bits for an offset. No writer makes half of that. */
-    static final long BYTES_MAX = 1L << 32;
+    public static final long BYTES_MAX = 1L << 32;
 
     /** So much is loaded at a time, in bytes; a power of two. */
-    static final int PIECE_BYTES = 256 << 10;
+    public static final int PIECE_BYTES = 256 << 10;
 
     /** The page with the header. */
     private static final int HEAD_BYTES = 4 << 10;
@@ -37,7 +37,7 @@ record SegmentImage(
      * @param writable whether it may be mended
      * @throws LogKVException.Corruption if the file is longer than any segment
      */
-    static SegmentImage open(Directory directory, long number, boolean writable)
+    public static SegmentImage open(Directory directory, long number, boolean writable)
             throws IOException {
         StoreFile file = directory.open(SegmentFiles.name(number));
         Arena arena = directory.newArena();
@@ -76,7 +76,7 @@ record SegmentImage(
     }
 
     /** Returns the same for a file of some length. */
-    static long pieceEnd(long offset, long fileBytes) {
+    public static long pieceEnd(long offset, long fileBytes) {
         return Math.min((offset & -PIECE_BYTES) + PIECE_BYTES, fileBytes);
     }
 
@@ -94,12 +94,12 @@ record SegmentImage(
         return zero;
     }
 
-    String name() {
+    public String name() {
         return SegmentFiles.name(number);
     }
 
     /** Returns whether it was prepared, and has no header since as far as the device knows. */
-    boolean isBlank() throws IOException {
+    public boolean isBlank() throws IOException {
         return isRecycled() || isZero();
     }
 
@@ -107,7 +107,7 @@ record SegmentImage(
      * Returns whether it was another segment before, and no header was ever made durable since.
      * Records without one can be in it: pages of the first use that power was lost in.
      */
-    boolean isRecycled() throws IOException {
+    public boolean isRecycled() throws IOException {
         try {
             return bytes.byteSize() >= SegmentHeader.BYTES
                     && SegmentHeader.isRecycled(bytes, number);
@@ -117,7 +117,7 @@ record SegmentImage(
     }
 
     /** As above, under its new name or still under the old one. */
-    boolean wasToBeRecycled() throws IOException {
+    public boolean wasToBeRecycled() throws IOException {
         try {
             return bytes.byteSize() >= SegmentHeader.BYTES && SegmentHeader.isRecycled(bytes);
         } catch (InternalError e) {
@@ -140,7 +140,7 @@ record SegmentImage(
      *
      * @throws LogKVException.Corruption if it is damaged
      */
-    SegmentHeader header() throws IOException {
+    public SegmentHeader header() throws IOException {
         try {
             return SegmentHeader.read(bytes, name(), number);
         } catch (InternalError e) {
@@ -149,7 +149,7 @@ record SegmentImage(
     }
 
     /** Returns whether the header is whole, though it may be another file's. */
-    boolean hasIntactHeader() throws IOException {
+    public boolean hasIntactHeader() throws IOException {
         try {
             return Envelope.isIntact(bytes);
         } catch (InternalError e) {
@@ -158,7 +158,7 @@ record SegmentImage(
     }
 
     /** Fills the file with zeros from an offset on, and forces it. */
-    void zeroFrom(long offset) throws IOException {
+    public void zeroFrom(long offset) throws IOException {
         try {
             for (long at = offset; at < bytes.byteSize(); at = pieceEnd(at)) {
                 load(at, pieceEnd(at));
@@ -176,7 +176,7 @@ record SegmentImage(
      * Makes this an empty segment. The zeros are durable before the header is there: with it, old
      * records after it would be taken for the log.
      */
-    void startAgain(SegmentHeader header) throws IOException {
+    public void startAgain(SegmentHeader header) throws IOException {
         zeroFrom(0);
         try {
             header.write(bytes);
@@ -188,7 +188,7 @@ record SegmentImage(
     }
 
     /** Writes bytes once more that are there already. */
-    void writeAgain(long offset, MemorySegment buffer) throws IOException {
+    public void writeAgain(long offset, MemorySegment buffer) throws IOException {
         load(offset, offset + buffer.byteSize());
         try {
             buffer.copyFrom(bytes.asSlice(offset, buffer.byteSize()));
@@ -205,7 +205,7 @@ record SegmentImage(
      *
      * @param expected the length that it should have, at least
      */
-    LogKVException.Corruption lengthIsWrong(long expected) {
+    public LogKVException.Corruption lengthIsWrong(long expected) {
         return new LogKVException.Corruption(
                 name(),
                 Math.min(expected, bytes.byteSize()),
@@ -216,7 +216,7 @@ record SegmentImage(
                         expected));
     }
 
-    void close() throws IOException {
+    public void close() throws IOException {
         arena.close();
         file.close();
     }

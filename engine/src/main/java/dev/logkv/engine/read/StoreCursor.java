@@ -4,7 +4,7 @@ import dev.logkv.Cursor;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.log.ValueSegments;
+import dev.logkv.engine.log.values.ValueSegments;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.task.OverlapGuard;

@@ -2,8 +2,8 @@ package dev.logkv.engine.read;
 
 import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.Segment;
-import dev.logkv.engine.log.ValueSegment;
-import dev.logkv.engine.log.ValueSegments;
+import dev.logkv.engine.log.values.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegments;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.version.Version;

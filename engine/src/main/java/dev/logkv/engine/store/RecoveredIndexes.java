@@ -1,9 +1,9 @@
 package dev.logkv.engine.store;
 
-import dev.logkv.engine.log.LogSink;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.recovery.LogSink;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;

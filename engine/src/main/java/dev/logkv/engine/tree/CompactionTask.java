@@ -211,7 +211,7 @@ public final class CompactionTask implements Task {
                         corrupt.segments(),
                         progress);
         try {
-            long next = step(step, input, asked, tidy);
+            long next = runStep(step, input, asked, tidy);
             // Nothing wakes this task when a lost range is deleted.
             return corrupt.isEmpty() ? next : Math.min(next, IDLE_MILLIS);
         } catch (IOException e) {
@@ -223,7 +223,7 @@ public final class CompactionTask implements Task {
         }
     }
 
-    private long step(StepContext step, PickerInput input, long asked, boolean tidy)
+    private long runStep(StepContext step, PickerInput input, long asked, boolean tidy)
             throws IOException {
         Version version = containment.forPicker(step.version());
         List<TableOfRun> hidden =

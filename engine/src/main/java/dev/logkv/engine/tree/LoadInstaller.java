@@ -2,10 +2,10 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.TreeTools;
-import dev.logkv.engine.log.FinishedSegments;
-import dev.logkv.engine.log.LoadedFiles;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.retention.FinishedSegments;
+import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;

@@ -2,7 +2,7 @@ package dev.logkv.engine.write;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.log.BlankSegment;
-import dev.logkv.engine.log.SegmentFactory;
+import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.MemtableMemory;
 import dev.logkv.engine.write.SegmentSupply.Purpose;

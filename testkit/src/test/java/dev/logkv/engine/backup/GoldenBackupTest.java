@@ -10,7 +10,7 @@ import dev.logkv.engine.entry.ValueReference;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.LostFeeds;
+import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;

@@ -10,7 +10,7 @@ import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.ValueSegment;
+import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.table.TableFiles;

@@ -4,6 +4,11 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.recovery.LogRecovery;
+import dev.logkv.engine.log.recovery.LogSink;
+import dev.logkv.engine.log.retention.FinishedSegments;
+import dev.logkv.engine.log.retention.LoadedFiles;
+import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -16,9 +21,9 @@ import java.util.List;
 import java.util.UUID;
 
 /** A log by itself, without a store around it, in a simulated directory. */
-final class AnchoredLog implements LogSink, AutoCloseable {
+public final class AnchoredLog implements LogSink, AutoCloseable {
 
-    static final UUID STORE_ID = new UUID(3, 4);
+    public static final UUID STORE_ID = new UUID(3, 4);
     static final long CAPACITY = 4096;
     private static final Path PATH = Path.of("/store");
     private static final long MILLIS = 1_700_000_000_000L;
@@ -53,7 +58,7 @@ final class AnchoredLog implements LogSink, AutoCloseable {
         segments = new ArrayList<>(recovered.segments());
     }
 
-    static AnchoredLog open(SimulatedFileSystem fs, LogAnchor anchor) throws IOException {
+    public static AnchoredLog open(SimulatedFileSystem fs, LogAnchor anchor) throws IOException {
         return open(fs, STORE_ID, anchor);
     }
 
@@ -73,7 +78,7 @@ final class AnchoredLog implements LogSink, AutoCloseable {
     }
 
     /** Appends some records of one operation each. */
-    void append(int count) {
+    public void append(int count) {
         for (int i = 0; i < count; i++) {
             log.startOperation(
                     OperationKind.PUT, 1, new byte[] {(byte) i}, new byte[100], Operation.NEVER);
@@ -157,7 +162,7 @@ final class AnchoredLog implements LogSink, AutoCloseable {
         }
     }
 
-    static byte[] read(SimulatedFileSystem fs, long number) throws IOException {
+    public static byte[] read(SimulatedFileSystem fs, long number) throws IOException {
         try (Directory directory = fs.openDirectory(PATH);
                 StoreFile file = directory.open(SegmentFiles.name(number))) {
             byte[] content = new byte[(int) file.size()];

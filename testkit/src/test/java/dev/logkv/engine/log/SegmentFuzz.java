@@ -7,6 +7,13 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.recovery.LogInspection;
+import dev.logkv.engine.log.recovery.LogRecovery;
+import dev.logkv.engine.log.recovery.LogSalvage;
+import dev.logkv.engine.log.recovery.LogSink;
+import dev.logkv.engine.log.retention.FinishedSegments;
+import dev.logkv.engine.log.retention.LoadedFiles;
+import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.fuzz.FuzzFiles;
@@ -171,9 +178,9 @@ public final class SegmentFuzz {
     }
 
     /** Reads every byte of every operation. */
-    static final class Everything implements LogSink {
+    public static final class Everything implements LogSink {
 
-        final List<String> operations = new ArrayList<>();
+        public final List<String> operations = new ArrayList<>();
         private MemorySegment bytes = MemorySegment.NULL;
 
         @Override

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.FinishedSegments;
-import dev.logkv.engine.log.LoadedFiles;
-import dev.logkv.engine.log.SegmentFactory;
 import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.retention.FinishedSegments;
+import dev.logkv.engine.log.retention.LoadedFiles;
+import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Signal;

@@ -1,0 +1,401 @@
+package dev.logkv.engine.log.tailing;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.LogFiles;
+import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.RecordScanner;
+import dev.logkv.engine.log.RecycleGuard;
+import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.SegmentImage;
+import dev.logkv.engine.log.retention.LogGap;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Steps over the records of a log, from one segment to the next, as far as there are any at the
+ * moment; somebody may be appending to it. Says nothing about what is durable. For one engine
+ * thread at a time.
+ */
+final class LogWalk implements AutoCloseable {
+
+    /** A segment that is mapped. Its file stays open, to detect a replacement. */
+    private record Opened(
+            SegmentHeader header,
+            MemorySegment bytes,
+            Arena arena,
+            RecordScanner scanner,
+            StoreFile file) {
+
+        void close() throws IOException {
+            try (file) {
+                arena.close();
+            }
+        }
+    }
+
+    private final LogFiles files;
+    private final UUID storeId;
+    private Opened opened;
+
+    /** Header of the next segment, once it was seen. */
+    private @Nullable SegmentHeader following;
+
+    /** Whether the checksum of the record before the present place is known. */
+    private boolean isChained;
+
+    /** Of the last batch that was read in this segment. */
+    private LogStamp stamp = LogStamp.UNKNOWN;
+
+    /** Whether the file is deleted, and its mapping was found to lead to the next segment. */
+    private boolean isDeleted;
+
+    /**
+     * @throws LogGap if that part of the log is gone
+     */
+    LogWalk(LogFiles files, UUID storeId, LogPosition from) throws IOException {
+        this.files = files;
+        this.storeId = storeId;
+        this.opened = open(from);
+    }
+
+    /** Opens the segment of a position, or a later one if only deleted marks are in between. */
+    private Opened open(LogPosition from) throws IOException {
+        while (true) {
+            Opened segment = open(from.segment());
+            if (segment != null) {
+                segment.scanner().moveTo(from.offset(), from.nextSequence());
+                return segment;
+            }
+            long later = LogGap.resume(files, from).segment();
+            Opened next = later == from.segment() ? null : open(later);
+            if (next != null) {
+                return next;
+            } // it went at this moment
+        }
+    }
+
+    /** Opens a segment, or returns null if there is no such file. */
+    private @Nullable Opened open(long number) throws IOException {
+        StoreFile file = files.open(number);
+        if (file == null) {
+            return null;
+        }
+        try {
+            return map(number, file);
+        } catch (Throwable failure) {
+            Cleanup.after(failure, file::close);
+            throw failure;
+        }
+    }
+
+    private Opened map(long number, StoreFile file) throws IOException {
+        Arena arena = files.newArena();
+        try {
+            MemorySegment bytes = file.map(file.size(), false, arena);
+            load(number, bytes, 0, SegmentHeader.BYTES);
+            SegmentHeader header = SegmentHeader.read(bytes, file.name(), number);
+            if (!header.storeId().equals(storeId)) {
+                throw new LogKVException.Corruption(
+                        file.name(), 16, "it belongs to another store, " + header.storeId());
+            }
+            return new Opened(header, bytes, arena, scanner(header, bytes), file);
+        } catch (InternalError e) {
+            arena.close();
+            throw new IOException("cannot read the header of " + SegmentFiles.name(number), e);
+        } catch (Throwable failure) {
+            arena.close();
+            throw failure;
+        }
+    }
+
+    private RecordScanner scanner(SegmentHeader header, MemorySegment bytes) {
+        return new RecordScanner(
+                bytes, (from, to) -> load(header.number(), bytes, from, to), header);
+    }
+
+    private void load(long number, MemorySegment bytes, long from, long to) {
+        for (long at = from & -SegmentImage.PIECE_BYTES; at < to; ) {
+            long end = SegmentImage.pieceEnd(at, bytes.byteSize());
+            files.load(number, bytes, at, end - at);
+            at = end;
+        }
+    }
+
+    /** Goes to another place. */
+    void moveTo(LogPosition position) throws IOException {
+        if (position.segment() == number()) {
+            opened.scanner().moveTo(position.offset(), position.nextSequence());
+        } else {
+            replace(open(position));
+        }
+        isChained = false;
+    }
+
+    private void replace(Opened next) throws IOException {
+        Opened previous = opened;
+        opened = next;
+        following = null;
+        isChained = false;
+        isDeleted = false;
+        stamp = LogStamp.UNKNOWN;
+        previous.close();
+    }
+
+    /**
+     * Follows the segment's name if it no longer refers to the mapped file. The old file receives
+     * no more records, or those of a copy of the store that has a hard link to it.
+     *
+     * @param knownPosition log position up to which a new file must equal the old one
+     * @return whether the file was deleted or replaced
+     * @throws LogGap if the present files do not continue what was read
+     */
+    boolean refresh(long knownPosition) throws IOException {
+        try {
+            if (opened.file().isCurrent()) {
+                if (!stamp.isIn(opened.bytes())) {
+                    throw LogGap.ofReplaced(position());
+                }
+                return false;
+            }
+            SegmentHeader present = files.header(number());
+            if (present == null) {
+                leaveDeleted();
+            } else if (present.equals(opened.header())) {
+                remap(knownPosition);
+            } else {
+                throw LogGap.ofReplaced(position());
+            }
+            return true;
+        } catch (InternalError e) {
+            throw new IOException("cannot read " + SegmentFiles.name(number()), e);
+        }
+    }
+
+    private void remap(long knownPosition) throws IOException {
+        Opened next = open(position());
+        try {
+            long known = Math.max(record().end(), knownPosition - opened.header().basePosition());
+            long differs = MappedReads.settled(() -> opened.bytes().mismatch(next.bytes()));
+            if (differs >= 0 && differs < known) {
+                throw LogGap.ofReplaced(position());
+            }
+        } catch (Throwable failure) {
+            Cleanup.after(failure, next::close);
+            throw failure;
+        }
+        LogStamp same = stamp;
+        replace(next);
+        stamp = same;
+    }
+
+    /** The mapping is read to its end if the next segment's header confirms its content. */
+    private void leaveDeleted() throws IOException {
+        SegmentHeader next = files.header(number() + 1);
+        if (next != null
+                && next.firstSequence() > record().nextSequence()
+                && (isDeleted ? next.equals(following) : leadsTo(next))) {
+            following = next;
+            isDeleted = true;
+        } else {
+            replace(open(position()));
+        }
+    }
+
+    private boolean leadsTo(SegmentHeader next) throws IOException {
+        RecordScanner rest = scanner(opened.header(), opened.bytes());
+        rest.moveTo(record().end(), record().nextSequence());
+        boolean isLinked = !isChained || record().lastChecksum() == next.previousChecksum();
+        while (rest.next()) {
+            isLinked = rest.lastChecksum() == next.previousChecksum();
+        }
+        return isLinked && rest.end() == next.previousBytes();
+    }
+
+    /** Returns the log position where this segment ends if a flush has deleted it, otherwise 0. */
+    long flushedPosition() {
+        return isDeleted ? requireNonNull(following).basePosition() : 0;
+    }
+
+    /** Maps the segment of another walk again if this one has a different file for it. */
+    void useFileOf(LogWalk other) throws IOException {
+        if (number() == other.number()
+                && !opened.file().isCurrent()
+                && other.opened.file().isCurrent()) {
+            replace(open(other.position()));
+        }
+    }
+
+    /** Returns whether the file is being reused. The writer overwrites its header first. */
+    boolean isRecycled() {
+        return RecycleGuard.isRecycled(opened.bytes(), number());
+    }
+
+    /** Returns the stamp of the present place; scans the segment if no batch of it was read. */
+    int stamp() throws IOException {
+        if (stamp.offset() == 0) {
+            SegmentHeader header = opened.header();
+            stamp = LogStamp.find(header, scanner(header, opened.bytes()), position());
+        }
+        return stamp.value();
+    }
+
+    /**
+     * Moves to the next record.
+     *
+     * @return false if there is none yet, or it is not whole, or if a {@linkplain #isBeforeLoad
+     *     bulk load} comes first
+     * @throws LogGap if the next segment is gone
+     * @throws LogKVException.Corruption if a segment ends too early that was left for the next one
+     */
+    boolean next() throws IOException {
+        while (!opened.scanner().next()) {
+            if (following != null) {
+                checkEnd(following);
+                if (following.isAfterLoad()) {
+                    return false;
+                }
+                enter(following);
+            } else if (!findFollowing()) {
+                return false;
+            } // All records were there before that header was: look again.
+        }
+        isChained = true;
+        if (record().operations() > 0) {
+            stamp = LogStamp.of(record());
+        }
+        return true;
+    }
+
+    /** Finds the next header, or steps over deleted empty segments; false if the log ends here. */
+    private boolean findFollowing() throws IOException {
+        List<Long> numbers = files.numbers();
+        following = files.header(number() + 1);
+        if (following != null || numbers.isEmpty() || numbers.getLast() <= number() + 1) {
+            return following != null;
+        }
+        LogPosition later = LogGap.resume(files, position());
+        if (later.segment() == number()) {
+            throw damage(
+                    SegmentFiles.name(number() + 1), 0, "the header of the segment is damaged");
+        }
+        replace(open(later));
+        return true;
+    }
+
+    /** Returns whether all records were read before a bulk load, which is not in the log. */
+    boolean isBeforeLoad() {
+        return following != null
+                && following.isAfterLoad()
+                && following.previousBytes() == opened.scanner().end();
+    }
+
+    /** Returns the sequence number of everything that was loaded then. */
+    long loadedSequence() {
+        return requireNonNull(following).firstSequence() - 1;
+    }
+
+    /** Returns the last segment before that. */
+    long segmentBeforeLoad() {
+        return requireNonNull(following).number() - 1;
+    }
+
+    /** Returns when that was, in milliseconds since the epoch. */
+    long loadedMillis() {
+        return requireNonNull(following).createdMillis();
+    }
+
+    /** Goes on after the bulk load. */
+    void passLoad() throws IOException {
+        enter(requireNonNull(following));
+    }
+
+    private void checkEnd(SegmentHeader next) throws IOException {
+        RecordScanner end = opened.scanner();
+        if (end.end() != next.previousBytes()) {
+            throw damage(
+                    "%s, and the next segment follows after offset %s"
+                            .formatted(end.stop(), next.previousBytes()));
+        }
+        boolean continues = next.isAfterLoad() || LogGap.continues(next, position());
+        if (!continues
+                || next.basePosition() != endPosition()
+                || (isChained && next.previousChecksum() != end.lastChecksum())) {
+            throw damage(
+                    SegmentFiles.name(next.number()),
+                    0,
+                    "it does not continue %s, which ends at offset %s"
+                            .formatted(SegmentFiles.name(number()), end.end()));
+        }
+    }
+
+    private void enter(SegmentHeader next) throws IOException {
+        Opened segment = open(next.number());
+        if (segment == null) {
+            segment = open(LogPosition.at(next)); // it may have been empty
+        } else if (!segment.header().equals(next)) {
+            segment.close();
+            throw LogGap.ofReplaced(position());
+        }
+        replace(segment);
+        isChained = true;
+    }
+
+    /** Says what is wrong at the present place. */
+    IOException damage(String reason) throws IOException {
+        return damage(SegmentFiles.name(number()), opened.scanner().end(), reason);
+    }
+
+    /** Throws what is wrong somewhere, or says that it is gone: files are recycled, too. */
+    private IOException damage(String file, long offset, String reason) throws IOException {
+        LogGap gap = LogGap.after(files, position());
+        if (gap != null) {
+            return gap;
+        }
+        throw new LogKVException.Corruption(file, offset, reason);
+    }
+
+    /** Returns whether a record after the present place knew that what is here was durable. */
+    boolean isConvicted() throws IOException {
+        return opened.scanner().durablePositionAnywhere(endPosition()) > endPosition();
+    }
+
+    /** Returns the number of the present segment. */
+    long number() {
+        return opened.header().number();
+    }
+
+    /** Returns the present place: the end of the last record. */
+    LogPosition position() {
+        return new LogPosition(number(), record().end(), record().nextSequence());
+    }
+
+    /** Returns the same as a log position. */
+    long endPosition() {
+        return opened.header().basePosition() + record().end();
+    }
+
+    /** Returns the segment, mapped until this leaves it. */
+    MemorySegment bytes() {
+        return opened.bytes();
+    }
+
+    /** Returns what the present record says. */
+    RecordScanner record() {
+        return opened.scanner();
+    }
+
+    @Override
+    public void close() throws IOException {
+        opened.close();
+    }
+}
