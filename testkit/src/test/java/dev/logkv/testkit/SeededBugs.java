@@ -39,14 +39,8 @@ final class SeededBugs {
                 SeededBug.of(
                         "synced writes are acknowledged without a force",
                         "write/Appender.java",
-                        """
-                        log.force();
-                        } catch (Throwable t) {
-                        throw poison("a write""",
-                        """
-                        log.unsyncedBytes();
-                        } catch (Throwable t) {
-                        throw poison("a write""",
+                        "measures.sync(\"write\"); try { log.force();",
+                        "measures.sync(\"write\"); try { log.unsyncedBytes();",
                         "crash puts, durable"),
                 SeededBug.of(
                         "synced writes are visible before they are forced",
@@ -394,8 +388,8 @@ final class SeededBugs {
                 SeededBug.of(
                         "a segment is not forced before tables point to it",
                         "tree/FlushTask.java",
-                        "writePath.forceSealed(segment);",
-                        "writePath.hashCode();",
+                        "if (source.isDense()) { writePath.forceSealed(segment); }",
+                        "",
                         "crash large values",
                         "faults large values"),
                 SeededBug.of(
@@ -546,8 +540,8 @@ final class SeededBugs {
                 SeededBug.of(
                         "a backup is there before the names of the files that it needs",
                         "backup/BackupWriter.java",
-                        "repository.sync();",
-                        "",
+                        "repository.sync(); String unfinished",
+                        "String unfinished",
                         "backups made"),
                 SeededBug.of(
                         "what a segment of the log has grown by in a backup is not forced",
