@@ -11,7 +11,21 @@ module dev.logkv.cli {
     // picocli fills the annotated fields of the commands by reflection
     opens dev.logkv.cli to
             info.picocli;
+    opens dev.logkv.cli.admin to
+            info.picocli;
+    opens dev.logkv.cli.backup to
+            info.picocli;
+    opens dev.logkv.cli.data to
+            info.picocli;
+    opens dev.logkv.cli.demo to
+            info.picocli;
+    opens dev.logkv.cli.feed to
+            info.picocli;
+    opens dev.logkv.cli.option to
+            info.picocli;
     opens dev.logkv.cli.shell to
+            info.picocli;
+    opens dev.logkv.cli.transfer to
             info.picocli;
 
     // what the engine logs comes out on one line, and java.util.logging is not even started

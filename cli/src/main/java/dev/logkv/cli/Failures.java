@@ -3,8 +3,11 @@ package dev.logkv.cli;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKVException;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.OutputFailure;
+import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.table.Compressors;
 import java.io.IOException;
@@ -25,10 +28,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Turns whatever ends a command into one line of text and an exit code. */
 final class Failures implements IExecutionExceptionHandler, IParameterExceptionHandler {
 
-    private final Main main;
+    private final RootCommand root;
 
-    Failures(Main main) {
-        this.main = main;
+    Failures(RootCommand root) {
+        this.root = root;
     }
 
     @Override
@@ -156,16 +159,16 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
     }
 
     private void say(@Nullable String message) {
-        main.streams().say(String.valueOf(message));
+        root.streams().say(String.valueOf(message));
     }
 
     private void showStackTrace(Throwable failure) {
-        if (main.isDebug()) {
+        if (root.isDebug()) {
             failure.printStackTrace(err());
         }
     }
 
     private PrintStream err() {
-        return main.streams().err();
+        return root.streams().err();
     }
 }

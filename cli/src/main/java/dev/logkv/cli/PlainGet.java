@@ -2,9 +2,13 @@ package dev.logkv.cli;
 
 import dev.logkv.Bucket;
 import dev.logkv.Options;
+import dev.logkv.cli.command.DiskStores;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.data.GetCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

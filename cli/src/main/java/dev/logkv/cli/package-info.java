@@ -1,6 +1,12 @@
 /**
- * The {@code logkv} command: picocli for its arguments, JLine for its shell, and the public API of
- * the engine for everything else.
+ * The {@code logkv} command: its entry point, the list of subcommands and the mapping from failures
+ * to exit codes.
+ *
+ * <p>The subcommands are in the packages {@code data}, {@code transfer}, {@code feed}, {@code
+ * backup}, {@code admin}, {@code shell} and {@code demo}. They share {@code command}, {@code
+ * option}, {@code record} and {@code console}, and never refer to this package. Arguments are
+ * parsed by picocli. The engine is used through its public API and one internal facade, {@code
+ * dev.logkv.engine.tool}.
  */
 @NullMarked
 package dev.logkv.cli;

@@ -1,6 +1,10 @@
 package dev.logkv.cli;
 
 import dev.logkv.Options;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.DiskStores;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -44,15 +48,23 @@ public final class Cli {
         return runWithInput(new ByteArrayInputStream(input), arguments);
     }
 
-    static Result runWithInput(InputStream input, Object... arguments) {
+    public static Result runWithInput(InputStream input, Object... arguments) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var streams = Streams.of(input, out, err);
-        int exitCode = Main.execute(Main.commandLine(streams, stores(err)), text(arguments));
+        String[] args = text(arguments);
+        int exitCode = Commands.neededFor(args, streams, stores(err)).execute(args);
         return new Result(
                 exitCode,
                 out.toString(StandardCharsets.ISO_8859_1),
                 err.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the context that a command on these streams runs in. */
+    public static CommandContext context(Streams streams) {
+        return Commands.all(streams, new DiskStores(Options.builder(), streams.err()))
+                .model()
+                .getCommand();
     }
 
     private static Stores stores(ByteArrayOutputStream err) {

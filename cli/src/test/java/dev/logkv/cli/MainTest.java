@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Options;
+import dev.logkv.cli.command.DiskStores;
+import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -337,7 +339,7 @@ class MainTest {
                         InputStream.nullInputStream(),
                         OutputStream.nullOutputStream(),
                         OutputStream.nullOutputStream());
-        return Main.commandLine(streams, new DiskStores(Options.builder(), System.err));
+        return Commands.all(streams, new DiskStores(Options.builder(), System.err)).model();
     }
 
     @Test

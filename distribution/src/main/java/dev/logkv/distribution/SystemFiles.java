@@ -1,7 +1,8 @@
 package dev.logkv.distribution;
 
-import dev.logkv.cli.Main;
-import dev.logkv.cli.Stores;
+import dev.logkv.cli.Commands;
+import dev.logkv.cli.command.CommandTree;
+import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Streams;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
-import picocli.CommandLine;
 
 /**
  * Writes what a system has beside a command, from what the command says of itself: a man page, and
@@ -26,13 +26,13 @@ final class SystemFiles {
     public static void main(String[] args) throws IOException {
         Path target = Files.createDirectories(Path.of(args[0]));
         var out = new ByteArrayOutputStream();
-        CommandLine logkv = commandLine(out);
+        CommandTree logkv = commands(out);
 
-        String page = new ManPage(logkv, args[1], args[2].substring(0, 10)).text();
+        String page = new ManPage(logkv.model(), args[1], args[2].substring(0, 10)).text();
         Files.writeString(target.resolve("logkv.1"), page);
         compress(page.getBytes(StandardCharsets.UTF_8), target.resolve("logkv.1.gz"));
 
-        int exitCode = Main.execute(logkv, "completion");
+        int exitCode = logkv.execute("completion");
         if (exitCode != 0) {
             throw new IllegalStateException("'logkv completion' ended with " + exitCode);
         }
@@ -41,7 +41,7 @@ final class SystemFiles {
         compress(Files.readAllBytes(Path.of(args[3])), target.resolve("changelog.gz"));
     }
 
-    private static CommandLine commandLine(OutputStream out) {
+    private static CommandTree commands(OutputStream out) {
         Stores none =
                 new Stores() {
                     @Override
@@ -54,7 +54,7 @@ final class SystemFiles {
                         return open(directory);
                     }
                 };
-        return Main.commandLine(Streams.of(InputStream.nullInputStream(), out, System.err), none);
+        return Commands.all(Streams.of(InputStream.nullInputStream(), out, System.err), none);
     }
 
     /** Writes a gzip file as 'gzip -9n' does: as small as can be, and without a time. */

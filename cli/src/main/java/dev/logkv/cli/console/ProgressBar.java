@@ -107,7 +107,7 @@ public final class ProgressBar implements AutoCloseable {
                 ".".repeat(CELLS - full),
                 (int) (fraction * 100),
                 rate,
-                left > SECONDS_LEFT_MAX ? "" : "  " + Figures.clock(Math.max(0, left)) + " left");
+                left > SECONDS_LEFT_MAX ? "" : "  " + Humanize.clock(Math.max(0, left)) + " left");
     }
 
     /** Removes the line, so that what is printed next stands alone. */

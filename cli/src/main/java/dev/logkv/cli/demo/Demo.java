@@ -5,7 +5,7 @@ import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Stats;
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
@@ -96,7 +96,7 @@ public final class Demo {
 
     private void note(Event event) {
         if (event instanceof Event.TailCut cut) {
-            cuts.add("incomplete write cut off at " + Figures.count(cut.offset()));
+            cuts.add("incomplete write cut off at " + Humanize.count(cut.offset()));
         }
     }
 
@@ -161,11 +161,11 @@ public final class Demo {
         addRow(table, "a trade by its key", trades);
         addRow(table, "the latest price", prices);
         addRow(table, "the last " + SCANNED_TRADES + " trades, backwards", scans);
-        table.row("all trades in order", Figures.count(walked), Figures.rate(walked, walk));
+        table.row("all trades in order", Humanize.count(walked), Humanize.rate(walked, walk));
         print(table);
         line(
                 "  The first scan took "
-                        + Figures.time(firstScan)
+                        + Humanize.time(firstScan)
                         + ", because it sorts what was written before.");
         showMarket(market, symbols);
     }
@@ -221,11 +221,11 @@ public final class Demo {
                 isGood &= verdict.isGood() && accounts.money() == Accounts.SUM;
                 table.row(
                         Integer.toString(round),
-                        Figures.count(acknowledged),
-                        Figures.count(verdict.found() - written),
-                        Figures.count(verdict.missing()),
-                        Figures.count(verdict.damaged() + verdict.wrongPrices()),
-                        Figures.time(recovery),
+                        Humanize.count(acknowledged),
+                        Humanize.count(verdict.found() - written),
+                        Humanize.count(verdict.missing()),
+                        Humanize.count(verdict.damaged() + verdict.wrongPrices()),
+                        Humanize.time(recovery),
                         verdict.isGood() ? String.join("", cuts) : verdict.toString());
                 written = verdict.found();
             }
@@ -234,16 +234,16 @@ public final class Demo {
         line("  More may be found than acknowledged: a write is stored before it is acknowledged.");
         line(
                 "  After each kill, all trades since the start were compared with the feed: "
-                        + Figures.count(written)
+                        + Humanize.count(written)
                         + " after the last.");
         line(
                 "  %s transactions of %s threads moved money between accounts."
                                 .formatted(
-                                        Figures.count(accounts.transfers() / 2), FeedWriter.MOVERS)
+                                        Humanize.count(accounts.transfers() / 2), FeedWriter.MOVERS)
                         + " The sum was %s and is %s."
                                 .formatted(
-                                        Figures.count(Accounts.SUM),
-                                        Figures.count(accounts.money())));
+                                        Humanize.count(Accounts.SUM),
+                                        Humanize.count(accounts.money())));
         return isGood;
     }
 
@@ -254,7 +254,8 @@ public final class Demo {
                 entries < 0
                         ? style.bad("  The copy is not equal to the store.")
                         : "  After %s batches, the copy has the same %s entries as the store."
-                                .formatted(Figures.count(copy.batches()), Figures.count(entries)));
+                                .formatted(
+                                        Humanize.count(copy.batches()), Humanize.count(entries)));
         return entries >= 0;
     }
 
@@ -262,10 +263,10 @@ public final class Demo {
         section("Sizes");
         print(
                 Table.aligningLeft(1)
-                        .row("operations in the log", Figures.count(stats.entries()))
-                        .row("records in the log", Figures.bytes(stats.logBytes()))
-                        .row("files on disk", Figures.bytes(stats.diskBytes()))
-                        .row("indexes in memory", Figures.bytes(stats.indexBytes())));
+                        .row("operations in the log", Humanize.count(stats.entries()))
+                        .row("records in the log", Humanize.bytes(stats.logBytes()))
+                        .row("files on disk", Humanize.bytes(stats.diskBytes()))
+                        .row("indexes in memory", Humanize.bytes(stats.indexBytes())));
     }
 
     private static Table latencyTable() {
@@ -275,12 +276,12 @@ public final class Demo {
     private static void addRow(Table table, String name, Latencies latencies) {
         table.row(
                 name,
-                Figures.count(latencies.count()),
-                Figures.rate(latencies.count(), latencies.totalNanos()),
-                Figures.time(latencies.perThousand(500)),
-                Figures.time(latencies.perThousand(990)),
-                Figures.time(latencies.perThousand(999)),
-                Figures.time(latencies.perThousand(1000)));
+                Humanize.count(latencies.count()),
+                Humanize.rate(latencies.count(), latencies.totalNanos()),
+                Humanize.time(latencies.perThousand(500)),
+                Humanize.time(latencies.perThousand(990)),
+                Humanize.time(latencies.perThousand(999)),
+                Humanize.time(latencies.perThousand(1000)));
     }
 
     private void section(String title) {

@@ -1,6 +1,6 @@
 package dev.logkv.cli.demo;
 
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -52,7 +52,7 @@ public sealed interface FeedSource {
         @Override
         public String description() {
             return "%s, %s trades; when they are used up, they are repeated with later times"
-                    .formatted(file, Figures.count(usualCount));
+                    .formatted(file, Humanize.count(usualCount));
         }
 
         @Override

@@ -9,7 +9,7 @@ import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
-import dev.logkv.cli.Changes;
+import dev.logkv.cli.feed.Changes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package dev.logkv.cli.demo;
 
-import dev.logkv.cli.CommandFailure;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.CsvRecords;
 import dev.logkv.cli.record.KeyRule;

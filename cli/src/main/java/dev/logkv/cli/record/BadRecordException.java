@@ -1,7 +1,7 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.LogKV;
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.util.Locale;
 
 /** One record of a file is malformed, or cannot be read for another reason. */
@@ -45,7 +45,7 @@ public final class BadRecordException extends Exception {
     static BadRecordException tooLong(String place) {
         return finalAt(
                 place,
-                "longer than the limit of " + (RecordReader.TEXT_RECORD_BYTES_MAX >> 20) + " MiB");
+                "longer than the limit of " + (RecordLimits.TEXT_RECORD_BYTES_MAX >> 20) + " MiB");
     }
 
     /** A record that does not fit into the heap. It may be valid, so it is never skipped. */
@@ -53,7 +53,7 @@ public final class BadRecordException extends Exception {
         return new BadRecordException(
                 place,
                 "not enough memory to read it with a heap of %s (for a larger one, set for example"
-                                .formatted(Figures.bytes(Runtime.getRuntime().maxMemory()))
+                                .formatted(Humanize.bytes(Runtime.getRuntime().maxMemory()))
                         + " JAVA_TOOL_OPTIONS=-Xmx8g)",
                 Kind.MEMORY_SHORTAGE,
                 "");

@@ -194,7 +194,7 @@ public final class BatchLineWriter {
         if (text != null) {
             json.writeStringProperty(name, text);
         } else {
-            json.writeStringProperty(name + BatchReader.HEX, HexFormat.of().formatHex(bytes));
+            json.writeStringProperty(name + BytesName.CAMEL_HEX, HexFormat.of().formatHex(bytes));
         }
     }
 }

@@ -30,14 +30,12 @@ import tools.jackson.core.JsonToken;
  * {"op":"clear"}
  * }</pre>
  *
- * <p>Every field of keys and values can have {@value #HEX} or {@code _hex} at the end of its name,
- * and hexadecimal digits instead of text. Without {@code bucket} an operation concerns the default
- * bucket. A field that does not belong to a line makes it malformed, so that no slip passes for an
- * option that was left out.
+ * <p>Every field of keys and values can have {@value BytesName#CAMEL_HEX} or {@code _hex} at the
+ * end of its name, and hexadecimal digits instead of text. Without {@code bucket} an operation
+ * concerns the default bucket. A field that does not belong to a line makes it malformed, so that
+ * no slip passes for an option that was left out.
  */
 public final class BatchReader implements Closeable {
-
-    static final String HEX = "Hex";
 
     private record Field(JsonToken type, String text) {}
 
@@ -230,7 +228,7 @@ public final class BatchReader implements Closeable {
 
     private byte[] needed(String name, byte @Nullable [] bytes) throws BadRecordException {
         if (bytes == null) {
-            throw bad("neither '" + name + "' nor '" + name + HEX + "'");
+            throw bad("neither '" + name + "' nor '" + name + BytesName.CAMEL_HEX + "'");
         }
         return bytes;
     }

@@ -5,10 +5,13 @@ import java.util.List;
 /** The names under which a column or member holds bytes: as text, or as hexadecimal digits. */
 final class BytesName {
 
+    static final String SNAKE_HEX = "_hex";
+    static final String CAMEL_HEX = "Hex";
+
     private BytesName() {}
 
     /** Returns {@code name} for text, then {@code name_hex} and {@code nameHex}. */
     static List<String> spellings(String name) {
-        return List.of(name, name + JsonlRecords.HEX, name + BatchReader.HEX);
+        return List.of(name, name + SNAKE_HEX, name + CAMEL_HEX);
     }
 }

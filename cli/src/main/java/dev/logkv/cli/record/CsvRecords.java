@@ -71,7 +71,7 @@ public final class CsvRecords implements RecordReader {
         }
         layout = found;
         quotes = new QuoteCheck(options, layout.separator());
-        var text = new CsvText(start.all(), TEXT_RECORD_BYTES_MAX);
+        var text = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX);
         rows = new CsvRows(text, layout, options.quote(), quotes);
         header = options.hasHeader() ? readHeader() : countColumns();
         headerPlace = options.hasHeader() && rows.line() > 1 ? rows.place() : "the first line";
@@ -127,7 +127,7 @@ public final class CsvRecords implements RecordReader {
                 return false;
             }
         } while (isNothing(row));
-        quotes.check(row, rows, header);
+        quotes.check(row, rows.line(), header);
         checkWidth(row);
         if (keyColumns.length > 0) {
             key = key(row);

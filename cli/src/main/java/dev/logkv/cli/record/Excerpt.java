@@ -1,6 +1,6 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -30,6 +30,6 @@ public final class Excerpt {
         String first =
                 names.stream().limit(NAMES_MAX).map(Excerpt::of).collect(Collectors.joining(", "));
         int rest = names.size() - NAMES_MAX;
-        return rest > 0 ? first + " and " + Figures.count(rest) + " more" : first;
+        return rest > 0 ? first + " and " + Humanize.count(rest) + " more" : first;
     }
 }

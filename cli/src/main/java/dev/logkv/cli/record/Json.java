@@ -1,6 +1,6 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.io.OutputStream;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
@@ -27,7 +27,7 @@ final class Json {
                             StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
                     .streamReadConstraints(
                             StreamReadConstraints.builder()
-                                    .maxStringLength(RecordReader.TEXT_RECORD_BYTES_MAX)
+                                    .maxStringLength(RecordLimits.TEXT_RECORD_BYTES_MAX)
                                     .build())
                     .build();
 
@@ -71,15 +71,15 @@ final class Json {
         StreamReadConstraints limits = FACTORY.streamReadConstraints();
         if (message.contains("getMaxNestingDepth")) {
             return "JSON nested deeper than the limit of %s levels"
-                    .formatted(Figures.count(limits.getMaxNestingDepth()));
+                    .formatted(Humanize.count(limits.getMaxNestingDepth()));
         }
         if (message.contains("getMaxNumberLength")) {
             return "a number longer than the limit of %s digits"
-                    .formatted(Figures.count(limits.getMaxNumberLength()));
+                    .formatted(Humanize.count(limits.getMaxNumberLength()));
         }
         if (message.contains("getMaxNameLength")) {
             return "a member name longer than the limit of %s characters"
-                    .formatted(Figures.count(limits.getMaxNameLength()));
+                    .formatted(Humanize.count(limits.getMaxNameLength()));
         }
         return "JSON that is too large or complex to read";
     }

@@ -15,7 +15,7 @@ import tools.jackson.core.JsonToken;
  * Walks over the lines of a file that has a JSON object on each, in UTF-8. Empty lines are passed
  * over. Starts before the first line. For one thread.
  */
-sealed class JsonLines implements Closeable permits JsonObjects {
+class JsonLines implements Closeable {
 
     /** Takes the members of an object, one after the other. */
     @FunctionalInterface

@@ -93,7 +93,7 @@ final class JsonObjects extends JsonLines {
     }
 
     private void checkLength(int bytes) throws BadRecordException {
-        if (bytes >= RecordReader.TEXT_RECORD_BYTES_MAX) {
+        if (bytes >= RecordLimits.TEXT_RECORD_BYTES_MAX) {
             throw BadRecordException.tooLong(place());
         }
     }

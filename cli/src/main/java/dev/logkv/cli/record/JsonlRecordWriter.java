@@ -42,7 +42,7 @@ public final class JsonlRecordWriter implements RecordWriter {
         if (text != null) {
             json.writeStringProperty(name, text);
         } else {
-            json.writeStringProperty(name + JsonlRecords.HEX, HexFormat.of().formatHex(bytes));
+            json.writeStringProperty(name + BytesName.SNAKE_HEX, HexFormat.of().formatHex(bytes));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -22,7 +22,6 @@ public final class JsonlRecords implements RecordReader {
 
     static final String KEY = "key";
     static final String VALUE = "value";
-    static final String HEX = "_hex";
 
     /** Bounds the memory for a file whose members are all named differently. */
     private static final int DROPPED_NAMES_MAX = 10;
@@ -132,7 +131,7 @@ public final class JsonlRecords implements RecordReader {
                                 + name
                                 + "' nor '"
                                 + name
-                                + HEX
+                                + BytesName.SNAKE_HEX
                                 + "'; other JSON needs --key");
     }
 
@@ -153,7 +152,7 @@ public final class JsonlRecords implements RecordReader {
         return List.of(
                 "%s records have members besides key and value, which were not imported: %s%s;"
                                 .formatted(
-                                        Figures.count(recordsWithDropped),
+                                        Humanize.count(recordsWithDropped),
                                         Excerpt.list(droppedNames),
                                         droppedNames.size() < DROPPED_NAMES_MAX ? "" : ", ...")
                         + " --key stores whole objects, and 'logkv write' sets buckets and expiry");

@@ -1,6 +1,6 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -119,8 +119,8 @@ final class LdbRecords implements RecordReader {
                     place(),
                     "the dump counts %s keys, but has %s"
                             .formatted(
-                                    Figures.count(Long.parseLong(count.group(1))),
-                                    Figures.count(records)));
+                                    Humanize.count(Long.parseLong(count.group(1))),
+                                    Humanize.count(records)));
         }
     }
 

@@ -49,10 +49,10 @@ final class LineInput implements Closeable {
     }
 
     private byte[] withCapacity(byte[] line, int size) throws BadRecordException {
-        if (size > RecordReader.TEXT_RECORD_BYTES_MAX) {
+        if (size > RecordLimits.TEXT_RECORD_BYTES_MAX) {
             throw BadRecordException.tooLong(place());
         }
-        int doubled = Math.min(2 * line.length, RecordReader.TEXT_RECORD_BYTES_MAX);
+        int doubled = Math.min(2 * line.length, RecordLimits.TEXT_RECORD_BYTES_MAX);
         return size <= line.length ? line : Arrays.copyOf(line, Math.max(size, doubled));
     }
 

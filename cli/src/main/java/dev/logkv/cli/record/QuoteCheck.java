@@ -30,18 +30,18 @@ final class QuoteCheck {
      *
      * @throws BadRecordException if its lines could be rows of their own
      */
-    void check(CsvRow row, CsvRows rows, CsvHeader header) throws BadRecordException {
+    void check(CsvRow row, long line, CsvHeader header) throws BadRecordException {
         if (!isInDoubt || !row.hasQuotes()) {
             return;
         }
         if (row.linesWithFields(header.required(), header.names().size()) > 1) {
             throw BadRecordException.finalAt(
-                    rows.place(),
+                    "line " + line,
                     "a quote joins several lines that could each be a row; use --no-quotes if"
                             + " quotes are ordinary text, or --quotes if they enclose fields");
         }
         if (firstNeedless == null && row.hasNeedlessQuotes()) {
-            firstNeedless = rows.place();
+            firstNeedless = "line " + line;
         }
     }
 

@@ -40,7 +40,7 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
             throws IOException, BadRecordException {
         RecordFormat told = options.format();
         if (told == RecordFormat.ELIXIR_LOG) {
-            return new RecordFile(told.reader(in, key, options), key, List.of());
+            return new RecordFile(RecordReaders.create(told, in, key, options), key, List.of());
         }
         if (again != null) {
             BinaryFiles.refuseSst(path);
@@ -68,7 +68,8 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
         if (format != told && format != RecordFormat.ofFile(path)) {
             remarks.add(format.toString());
         }
-        return new RecordFile(format.reader(start.all(), key, options), key, remarks);
+        return new RecordFile(
+                RecordReaders.create(format, start.all(), key, options), key, remarks);
     }
 
     /** Says how the records so far were read, where it is not as in most files. */

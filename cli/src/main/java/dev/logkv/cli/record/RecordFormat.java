@@ -1,7 +1,5 @@
 package dev.logkv.cli.record;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -41,42 +39,5 @@ public enum RecordFormat {
     public static RecordFormat ofFile(@Nullable Path file) {
         String name = file == null ? "" : file.toString().toLowerCase(Locale.ROOT);
         return name.endsWith(".jsonl") || name.endsWith(".ndjson") ? JSONL : CSV;
-    }
-
-    /**
-     * Returns a reader of this format.
-     *
-     * @param in text in UTF-8, or the bytes of a log
-     * @param key how keys are made
-     * @throws IllegalArgumentException if the key or the options do not fit the file
-     */
-    public RecordReader reader(InputStream in, KeyRule key, ReadOptions options)
-            throws IOException, BadRecordException {
-        if (this != CSV && this != TSV && options.isOfTable()) {
-            throw new IllegalArgumentException(
-                    "--separator, --no-header, --skip-lines and --quotes are for tables, and this is "
-                            + this);
-        }
-        if (options.ldbTtl() != null && this != LDB && this != LDB_SCAN) {
-            throw new IllegalArgumentException(
-                    "--ldb-ttl is for the output of RocksDB's ldb, and this is " + this);
-        }
-        if (hasKeys() && !key.columns().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "--key cannot be used with --format " + this + ", whose entries have keys");
-        }
-        return switch (this) {
-            case CSV -> new CsvRecords(in, key, options);
-            case TSV -> new CsvRecords(in, key, options.withTabs());
-            case JSONL -> new JsonlRecords(in, key, true);
-            case JSON -> new JsonlRecords(in, key, false);
-            case LDB, LDB_SCAN -> new LdbRecords(in, this == LDB_SCAN, options);
-            case MDB -> new MdbRecords(in, options);
-            case ELIXIR_LOG -> new ElixirLogRecords(in);
-        };
-    }
-
-    private boolean hasKeys() {
-        return this == LDB || this == LDB_SCAN || this == MDB || this == ELIXIR_LOG;
     }
 }

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RecordReader extends Closeable {
 
-    /** The longest record that a text format may hold, in bytes of the file: it is kept whole. */
-    int TEXT_RECORD_BYTES_MAX = 256 << 20;
-
     /**
      * Moves to the next record.
      *

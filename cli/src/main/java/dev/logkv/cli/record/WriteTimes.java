@@ -1,6 +1,6 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.cli.console.Figures;
+import dev.logkv.cli.console.Humanize;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -109,7 +109,7 @@ final class WriteTimes {
         if (expired > 0) {
             warnings.add(
                     "entries that have already expired, and cannot be read: %s; --ldb-ttl none keeps them"
-                            .formatted(Figures.count(expired)));
+                            .formatted(Humanize.count(expired)));
         }
         return warnings;
     }

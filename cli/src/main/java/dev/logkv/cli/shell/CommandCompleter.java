@@ -1,6 +1,6 @@
 package dev.logkv.cli.shell;
 
-import dev.logkv.cli.BucketArguments;
+import dev.logkv.cli.option.BucketArguments;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package dev.logkv.cli.shell;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
-import dev.logkv.cli.ExitCodes;
+import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.OutputFailure;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.logkv.cli.shell;
 
-import dev.logkv.cli.CommandFailure;
-import dev.logkv.cli.ExitCodes;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.console.Streams;
 import java.io.File;

@@ -1,7 +1,7 @@
 package dev.logkv.cli.shell;
 
 import dev.logkv.LogKV;
-import dev.logkv.cli.CommandFailure;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.record.BadRecordException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package dev.logkv.cli.shell;
 
 import dev.logkv.LogKV;
-import dev.logkv.cli.ExitCodes;
-import dev.logkv.cli.Main;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.console.Streams;
 import java.io.IOException;
@@ -27,11 +27,11 @@ final class Shell {
     /** Whether nobody has typed the lines: a program may have put them together. */
     private boolean isScript;
 
-    Shell(Path directory, LogKV db, Streams streams) {
+    Shell(Path directory, LogKV db, CommandContext context) {
         this.db = db;
-        this.streams = streams.withInput(new TakenInput());
-        commands = new ShellCommands(directory, db, this.streams);
-        results = new Results(this.streams);
+        this.streams = context.streams().withInput(new UnavailableInput());
+        commands = new ShellCommands(directory, db, streams, context);
+        results = new Results(streams);
     }
 
     /** Talks to a person until they leave. */
@@ -91,7 +91,7 @@ final class Shell {
             streams.out().flush();
             return ExitCodes.OK;
         } catch (OutputFailure e) {
-            return Main.failed(commands.model(), e);
+            return commands.report(e);
         }
     }
 
@@ -142,7 +142,7 @@ final class Shell {
             streams.out().flush(); // what follows may be said elsewhere
             return results.of(() -> commands.run(words), command.destination());
         } catch (RuntimeException e) {
-            return Main.failed(commands.model(), e);
+            return commands.report(e);
         }
     }
 }

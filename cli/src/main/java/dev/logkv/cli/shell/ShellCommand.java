@@ -1,8 +1,8 @@
 package dev.logkv.cli.shell;
 
-import dev.logkv.cli.Main;
-import dev.logkv.cli.StoreArguments;
-import dev.logkv.cli.Stores;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.option.StoreArguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
@@ -31,16 +31,16 @@ import picocli.CommandLine.ParentCommand;
         })
 public final class ShellCommand implements Callable<Integer> {
 
-    @ParentCommand private Main main;
+    @ParentCommand private CommandContext context;
     @Mixin private StoreArguments store;
 
     @Override
     public Integer call() throws IOException {
         try (Stores.Session session = store.open()) {
-            var shell = new Shell(store.directory(), session.db(), main.streams());
-            return main.streams().isInteractive()
+            var shell = new Shell(store.directory(), session.db(), context);
+            return context.streams().isInteractive()
                     ? converse(shell)
-                    : shell.runScript(new ScriptLines(main.streams().in()));
+                    : shell.runScript(new ScriptLines(context.streams().in()));
         }
     }
 

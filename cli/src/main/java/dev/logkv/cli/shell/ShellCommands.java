@@ -1,14 +1,14 @@
 package dev.logkv.cli.shell;
 
 import dev.logkv.LogKV;
-import dev.logkv.cli.CommandFailure;
-import dev.logkv.cli.Main;
-import dev.logkv.cli.PathConverter;
-import dev.logkv.cli.ScriptDefaults;
-import dev.logkv.cli.StoreArguments;
-import dev.logkv.cli.StoreDirectory;
-import dev.logkv.cli.Stores;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.CommandTree;
+import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.PathConverter;
+import dev.logkv.cli.option.StoreArguments;
+import dev.logkv.cli.option.StoreDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,12 +31,14 @@ import picocli.CommandLine.Parameters;
 final class ShellCommands {
 
     private final Path directory;
+    private final CommandTree tree;
     private final CommandLine commands;
     private boolean isOver;
 
-    ShellCommands(Path directory, LogKV db, Streams streams) {
+    ShellCommands(Path directory, LogKV db, Streams streams, CommandContext context) {
         this.directory = directory;
-        commands = Main.commandLine(streams, new OpenStore(db));
+        tree = context.newCommandTree(streams, new OpenStore(db));
+        commands = tree.model();
         PathConverter.register(commands, HomeDirectory::expand);
         CommandSpec spec = commands.setCommandName("").getCommandSpec();
         List.of("demo", "shell", "verify", "repair", "completion").forEach(spec::removeSubcommand);
@@ -59,7 +61,7 @@ final class ShellCommands {
 
     /** Is told that a person types the commands, and sees no exit codes. */
     void expectPerson() {
-        commands.<Main>getCommand().hideExitCode();
+        tree.hideExitCodes();
     }
 
     /** Runs a command and returns its exit code. */
@@ -69,7 +71,7 @@ final class ShellCommands {
         if (command != null && takesDirectory(command.getCommandSpec())) {
             arguments.add(1, directory.toString());
         }
-        return Main.execute(commands, arguments.toArray(String[]::new));
+        return tree.execute(arguments.toArray(String[]::new));
     }
 
     /** Whether a command has nothing to do without a key, which is its first argument. */
@@ -83,6 +85,10 @@ final class ShellCommands {
     /** Whether the person asked to leave. */
     boolean isOver() {
         return isOver;
+    }
+
+    int report(Throwable failure) {
+        return tree.report(failure);
     }
 
     CommandLine model() {

@@ -85,7 +85,7 @@ class ProgressBarTest {
 
     private ProgressBar bar(boolean isWatched, long total) {
         var terminal = new PrintStream(screen, true, StandardCharsets.UTF_8);
-        return new ProgressBar(terminal, isWatched, "work", total, Figures::count, () -> now);
+        return new ProgressBar(terminal, isWatched, "work", total, Humanize::count, () -> now);
     }
 
     private String shown() {

@@ -3,7 +3,7 @@ package dev.logkv.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.cli.CommandFailure;
+import dev.logkv.cli.command.CommandFailure;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

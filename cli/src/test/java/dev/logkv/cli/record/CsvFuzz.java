@@ -38,7 +38,7 @@ public final class CsvFuzz {
         } catch (BadRecordException | IllegalArgumentException refused) {
             return;
         }
-        CsvShape.Finder finder = new CsvShape.Finder();
+        CsvShapeFinder finder = new CsvShapeFinder();
         read.forEach(pair -> finder.look(pair.key(), pair.value()));
         CsvShape shape = finder.shape();
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -265,7 +265,7 @@ class RoundTripTest {
     }
 
     private CsvShape shape() {
-        var finder = new CsvShape.Finder();
+        var finder = new CsvShapeFinder();
         for (Map.Entry<String, String> entry : records.entrySet()) {
             if (!finder.look(bytes(entry.getKey()), bytes(entry.getValue()))) {
                 break;

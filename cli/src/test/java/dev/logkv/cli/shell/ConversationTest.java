@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.cli.Cli;
 import dev.logkv.cli.console.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -222,12 +223,13 @@ class ConversationTest {
 
     private int converse(String typed, Path history) throws IOException {
         try (Terminal terminal = terminal(typed)) {
-            return new Shell(temp, db, streams).converse(terminal, Optional.of(history));
+            return new Shell(temp, db, Cli.context(streams))
+                    .converse(terminal, Optional.of(history));
         }
     }
 
     private List<String> complete(String line) {
-        var commands = new ShellCommands(temp, db, streams);
+        var commands = new ShellCommands(temp, db, streams, Cli.context(streams));
         var candidates = new ArrayList<Candidate>();
         LineReader reader;
         try (Terminal terminal = terminal("")) {

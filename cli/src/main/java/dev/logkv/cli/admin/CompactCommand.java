@@ -1,0 +1,99 @@
+package dev.logkv.cli.admin;
+
+import dev.logkv.LogKV;
+import dev.logkv.Stats;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.console.Style;
+import dev.logkv.cli.console.WatchedWork;
+import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.StoreArguments;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParentCommand;
+
+/** Merges everything. */
+@Command(
+        name = "compact",
+        header = "Merge all tables, and free the space of dead data.",
+        description = {
+            "Afterwards, data that was overwritten, was deleted or has expired takes no space any"
+                    + " more. This rewrites much of the store. The store merges by itself, so run"
+                    + " this only when it has little else to do. You can interrupt it at any time:"
+                    + " what was merged stays merged.",
+            "Files that are not rewritten are verified. If a corrupt file remains, everything else"
+                    + " is compacted, the key ranges to delete are printed, and the exit code is 3.",
+            "In the shell, Ctrl-C only ends the waiting. The merge goes on in the background."
+        },
+        footer = {"", "Examples:", "  logkv compact data"})
+public final class CompactCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreArguments store;
+    @Mixin private QuietArgument quiet;
+
+    @Override
+    public Integer call() {
+        List<Stats.CorruptFile> corrupt;
+        try (Stores.Session session = store.openExisting()) {
+            LogKV db = session.db();
+            Stats before = db.stats();
+            long started = System.nanoTime();
+            compact(db, before);
+            corrupt = db.stats().corruptFiles();
+            if (!quiet.isSet()) {
+                new TreeChange(before, db.stats(), System.nanoTime() - started)
+                        .lines("compacted", Style.of(context.streams()))
+                        .forEach(context.streams().out()::line);
+            }
+        }
+        context.streams().out().flush();
+        if (!corrupt.isEmpty()) {
+            CorruptFilesText.lines(corrupt).forEach(context.streams()::say);
+            return ExitCodes.DAMAGE;
+        }
+        return ExitCodes.OK;
+    }
+
+    private void compact(LogKV db, Stats before) {
+        long total = bytesAboveBottom(before);
+        try (var progress =
+                ProgressBar.on(
+                        context.streams(),
+                        "compact",
+                        total == 0 ? ProgressBar.UNKNOWN : total,
+                        Humanize::bytes)) {
+            WatchedWork.run(
+                    context.streams(),
+                    "compact",
+                    db::compact,
+                    () -> progress.update(done(before, db.stats())));
+        }
+    }
+
+    /**
+     * Returns how much has reached the bottom, where everything ends; or when everything was there
+     * before, how much was written.
+     */
+    static long done(Stats before, Stats now) {
+        long total = bytesAboveBottom(before);
+        return total == 0
+                ? now.tree().mergeWrittenBytes() - before.tree().mergeWrittenBytes()
+                : Math.max(0, total - bytesAboveBottom(now));
+    }
+
+    /** Returns the bytes that are yet to be merged into the bottom, those in the log included. */
+    private static long bytesAboveBottom(Stats stats) {
+        long tables =
+                stats.tree().levels().stream()
+                        .takeWhile(level -> !level.bottom())
+                        .mapToLong(Stats.LevelStats::liveBytes)
+                        .sum();
+        return tables + (stats.entries() == 0 ? 0 : stats.logBytes());
+    }
+}

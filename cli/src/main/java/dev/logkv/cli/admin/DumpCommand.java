@@ -1,0 +1,90 @@
+package dev.logkv.cli.admin;
+
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.StoreFileKind;
+import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.fs.StoreFile;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Prints a file of a store in words. */
+@Command(
+        name = "dump",
+        header = "Print a file of a store in readable form.",
+        description = {
+            "Changes nothing. The store may be open.",
+            "NUMBER.log is a segment of the log and contains records. NUMBER.values is a segment"
+                    + " with large values that were moved. NUMBER.table is a sorted table and"
+                    + " contains blocks of entries. NUMBER.manifest lists the tables of the store;"
+                    + " the one with the greatest number is valid. NAME.hold keeps a part of the log"
+                    + " for somebody who reads it. NUMBER.backup lists the files of a backup. A copy"
+                    + " of a file may have any name.",
+            "The last lines say where the records end, and why they end there. For a table, they"
+                    + " say that every part of it is undamaged."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv dump data/000000000001.log | less",
+            "  logkv dump data/000000000002.manifest"
+        })
+public final class DumpCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "File to print.")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException {
+        if (Files.isDirectory(file)) {
+            throw CommandFailure.badInput(file + " is a directory" + advice());
+        }
+        boolean isUnknown = !Files.exists(file) && !Files.notExists(file); // for want of rights
+        if (!Files.isRegularFile(file) && !isUnknown) {
+            throw CommandFailure.badInput("there is no file " + file);
+        }
+        try (StoreFile opened = new DiskFileSystem().openForReading(file);
+                var out = new OutputStreamWriter(context.streams().out(), StandardCharsets.UTF_8)) {
+            StoreFileKind.of(opened)
+                    .orElseThrow(
+                            () ->
+                                    CommandFailure.badInput(
+                                            file
+                                                    + " is not a segment, table, manifest or hold of"
+                                                    + " a store, judging by its name and first"
+                                                    + " bytes"))
+                    .dump(opened, out);
+        }
+        return ExitCodes.OK;
+    }
+
+    /** Names a file of the directory that can be printed, the newest segment if there is one. */
+    private String advice() throws IOException {
+        try (Stream<Path> files = Files.list(file)) {
+            return files.filter(DumpCommand::isOfStore)
+                    .max(Comparator.comparing(DumpCommand::isSegment).thenComparing(path -> path))
+                    .map(example -> "; give one of its files, such as " + example)
+                    .orElse(", and there is no store in it");
+        }
+    }
+
+    private static boolean isOfStore(Path path) {
+        return StoreFileKind.ofName(path.getFileName().toString()).isPresent();
+    }
+
+    private static boolean isSegment(Path path) {
+        return path.toString().endsWith(".log");
+    }
+}

@@ -1,0 +1,96 @@
+package dev.logkv.cli.admin;
+
+import dev.logkv.LogKV;
+import dev.logkv.Repair;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ProgressTask;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.option.StoreDirectory;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Makes a new store of what is whole of a damaged one. */
+@Command(
+        name = "repair",
+        header = "Copy the undamaged data of a store into a new one.",
+        description = {
+            "The damaged store is not changed. It must not be open. The new store is made in"
+                    + " TARGET, a directory that does not exist or is empty. You can use it when"
+                    + " the command has finished.",
+            "With --in-place, the new store takes the place of the damaged one. The damaged"
+                    + " directory is kept, with '.damaged' added to its name. If the command is"
+                    + " interrupted, run it again. A directory that cannot be renamed, such as a"
+                    + " mount point, needs a TARGET.",
+            "Prints a line for each damaged part: the file, the offset and, if known, how many"
+                    + " operations are lost and on which keys. If a newer value is lost, an older"
+                    + " one may appear in its place. Lines that begin with 'in doubt' say why some"
+                    + " of the data may be outdated or wrong. If anything is lost or in doubt, the"
+                    + " exit code is 3, but the new store can be used."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv verify data",
+            "  logkv repair data repaired",
+            "  logkv repair data --in-place"
+        })
+public final class RepairCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "TARGET",
+            description = "Directory for the new store, new or empty.")
+    private @Nullable Path target;
+
+    @Option(
+            names = "--in-place",
+            description = "Put the new store in the place of the damaged one.")
+    private boolean inPlace;
+
+    @Override
+    public Integer call() {
+        Path made = target;
+        if (inPlace == (made != null)) {
+            throw CommandFailure.usage("repair needs either TARGET or --in-place");
+        }
+        // In place it may have been interrupted: then nothing has the store's name.
+        Path damaged = inPlace ? store.directory() : store.existingDirectory();
+        Repair repair =
+                ProgressTask.of(
+                        context.streams(),
+                        "repair",
+                        progress ->
+                                made == null
+                                        ? LogKV.repairInPlace(damaged, progress)
+                                        : LogKV.repair(damaged, made, progress));
+        print(repair, context.streams().out());
+        return repair.isComplete() ? ExitCodes.OK : ExitCodes.DAMAGE;
+    }
+
+    private static void print(Repair repair, Output out) {
+        repair.notes().forEach(note -> out.line("note: " + note));
+        repair.losses().forEach(loss -> out.line(loss.message()));
+        repair.doubts().forEach(doubt -> out.line("in doubt: " + doubt));
+        out.line(
+                "%s: %s operations in %s; the damaged files are in %s"
+                        .formatted(
+                                repair.isComplete() ? "repaired, nothing is lost" : "repaired",
+                                Humanize.count(repair.operations()),
+                                repair.store(),
+                                repair.original()));
+        out.flush();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.logkv.cli.admin;
+
+import dev.logkv.Stats;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.console.Style;
+import dev.logkv.cli.option.StoreDirectory;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Prints figures of a store. */
+@Command(
+        name = "stats",
+        header = "Print figures about a store.",
+        description = {
+            "Shows what the store contains, how much space it takes and how the background work is"
+                    + " going. The tree is drawn in the order in which a read searches it: first"
+                    + " the log, then each level of tables. All bars have the same scale.",
+            "What the background work does, and how much was written, is known only to the"
+                    + " process that has the store open: the shell shows it."
+        },
+        footer = {"", "Examples:", "  logkv stats data", "  logkv stats data --json"})
+public final class StatsCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+
+    @Option(names = "--json", description = "Print the figures as one JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+        Output out = context.streams().out();
+        try (Stores.Session session = store.openToRead()) {
+            Stats stats = session.db().stats();
+            if (json) {
+                out.line(StatsJson.of(stats, session.db().bucketNames(), session.db().feeds()));
+            } else {
+                StatsText.lines(
+                                stats,
+                                session.db().bucketNames(),
+                                session.isReadOnly(),
+                                Style.of(context.streams()))
+                        .forEach(out::line);
+                FeedsText.lines(session.db().feeds(), Style.of(context.streams()))
+                        .forEach(out::line);
+            }
+        }
+        out.flush();
+        return ExitCodes.OK;
+    }
+}

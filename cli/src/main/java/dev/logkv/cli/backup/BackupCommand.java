@@ -1,0 +1,143 @@
+package dev.logkv.cli.backup;
+
+import dev.logkv.Backup;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ProgressTask;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.option.DurationConverter;
+import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.SizeConverter;
+import dev.logkv.cli.option.StoreDirectory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Makes a backup of a store. */
+@Command(
+        name = "backup",
+        header = "Make a backup of a store, which may be open.",
+        description = {
+            "REPOSITORY is a directory that takes any number of backups of one store. They share"
+                    + " their files, so each takes only the space of what is new.",
+            "The whole store is read and checked, and corrupt copies in REPOSITORY are written again."
+                    + " If the store is damaged, no backup is made, and"
+                    + " the earlier ones stay as they are. If the command is interrupted, run it"
+                    + " again: what was copied is not copied again.",
+            "With --follow, the command runs until Ctrl-C. It copies what is written to the store"
+                    + " about once a second, so the store can be restored to any moment, also if"
+                    + " its disk is lost."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv backup data /mnt/backups",
+            "  logkv backup data /mnt/backups --keep 30 --keep-log 2G",
+            "  logkv backup data /mnt/backups --follow --every 1h --keep 48"
+        })
+public final class BackupCommand implements Callable<Integer> {
+
+    private static final Duration EVERY = Duration.ofHours(1);
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+    @Mixin private QuietArgument quiet;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "REPOSITORY",
+            description = "Directory for the backups, new or with backups of this store.")
+    private Path repository;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description =
+                    "Keep the newest N backups, and delete older ones. Those that a bulk load has"
+                            + " forced do not count. Default: keep all.")
+    private @Nullable Integer keep;
+
+    @Option(
+            names = "--keep-log",
+            paramLabel = "SIZE",
+            converter = SizeConverter.class,
+            description =
+                    "Have the store keep up to SIZE of its log for the next backup, such as 500M or"
+                            + " 2G. Then all moments between the two can be restored. 0 ends that.")
+    private @Nullable Long keepLog;
+
+    @Option(
+            names = "--adopt",
+            description =
+                    "This store is a copy that replaces the one in the backups: accept it, and"
+                            + " let --keep delete the earlier backups as its own. Needed once.")
+    private boolean adopt;
+
+    @Option(names = "--follow", description = "Go on until Ctrl-C.")
+    private boolean follow;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "With --follow: time from one backup to the next. Default: 1h.")
+    private @Nullable Duration every;
+
+    @Override
+    public Integer call() {
+        if (keep != null && keep < 1) {
+            throw CommandFailure.usage("--keep of " + keep + ", at least 1");
+        }
+        if (every != null && !follow) {
+            throw CommandFailure.usage("--every needs --follow");
+        }
+        if (keepLog != null && follow) {
+            throw CommandFailure.usage("--follow has the store keep its log; leave out --keep-log");
+        }
+        Path directory = store.existingDirectory();
+        Backup backup = adopt ? Backup.in(repository).adopting() : Backup.in(repository);
+        if (follow) {
+            return new ContinuousBackup(context.streams(), backup, repository)
+                    .run(
+                            directory,
+                            every == null ? EVERY : every,
+                            keep == null ? Integer.MAX_VALUE : keep);
+        }
+        if (keepLog != null) {
+            backup.keepLog(directory, keepLog); // first: it has to be there until it is copied
+        }
+        Output out = context.streams().out();
+        Backup.Created made =
+                ProgressTask.of(
+                        context.streams(),
+                        "backup",
+                        progress -> backup.withProgress(progress).create(directory));
+        if (!quiet.isSet()) {
+            out.line(BackupText.summary(made, repository));
+        }
+        if (keep != null) {
+            Backup.Pruned pruned = backup.prune(keep);
+            if (pruned.isDeferred()) {
+                context.streams().say("no backup was deleted, because a restore is running");
+            }
+            if (pruned.backups() > 0 && !quiet.isSet()) {
+                out.line(
+                        "deleted %s older backups, %s are free again"
+                                .formatted(
+                                        Humanize.count(pruned.backups()),
+                                        Humanize.bytes(pruned.bytes())));
+            }
+        }
+        out.flush();
+        BackupText.warning(backup.list()).ifPresent(context.streams()::say);
+        return ExitCodes.OK;
+    }
+}

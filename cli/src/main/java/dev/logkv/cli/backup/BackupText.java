@@ -1,0 +1,52 @@
+package dev.logkv.cli.backup;
+
+import dev.logkv.Backup;
+import dev.logkv.cli.console.Humanize;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Describes a repository that has backups of more than one copy of a store. */
+final class BackupText {
+
+    private BackupText() {}
+
+    /** Returns a warning that names the newest backup of each copy, or nothing if there is one. */
+    static Optional<String> warning(Backup.Listing listing) {
+        Map<Integer, Backup.Entry> newest = new TreeMap<>();
+        listing.backups().forEach(backup -> newest.put(backup.store(), backup));
+        if (newest.size() < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ("the repository has backups of %s copies of the store, and --keep applies to each: %s."
+                                + " If one has replaced the others, back it up once with --adopt")
+                        .formatted(
+                                newest.size(),
+                                newest.values().stream()
+                                        .map(BackupText::text)
+                                        .collect(Collectors.joining(", "))));
+    }
+
+    private static String text(Backup.Entry newest) {
+        return "%s up to backup %s"
+                .formatted(
+                        newest.source().isEmpty() ? "line " + newest.line() : newest.source(),
+                        newest.number());
+    }
+
+    /** Says what a backup has. */
+    static String summary(Backup.Created made, Path repository) {
+        return "backup %s in %s: %s new, %s shared, in %s; up to sequence number %s, as of %s"
+                .formatted(
+                        made.number(),
+                        repository,
+                        Humanize.bytes(made.newBytes()),
+                        Humanize.bytes(made.sharedBytes()),
+                        Humanize.time(made.duration().toNanos()),
+                        made.sequence(),
+                        made.time());
+    }
+}

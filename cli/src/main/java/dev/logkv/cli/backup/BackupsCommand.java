@@ -1,0 +1,135 @@
+package dev.logkv.cli.backup;
+
+import dev.logkv.Backup;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ProgressTask;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.console.Style;
+import dev.logkv.cli.console.Table;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Lists the backups in a directory. */
+@Command(
+        name = "backups",
+        header = "List the backups in a directory, and what can be restored.",
+        description = {
+            "A restored store goes on in another line of history. After the table come the moments"
+                    + " that 'logkv restore --until' accepts. All times are UTC.",
+            "With --verify, every file that the backups need is read and compared with its"
+                    + " checksum. If anything is damaged or missing, the exit code is 3, and the"
+                    + " last line says which backups can be restored. Without any backup it is 2."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv backups /mnt/backups",
+            "  logkv backups /mnt/backups --verify --json"
+        })
+public final class BackupsCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+
+    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Directory with the backups.")
+    private Path repository;
+
+    @Option(names = "--verify", description = "Read and check all files.")
+    private boolean verify;
+
+    @Option(names = "--json", description = "Print the result as one JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+        Backup backup = Backup.in(repository);
+        Backup.Listing listing = backup.list();
+        Backup.Verified verified =
+                verify
+                        ? ProgressTask.of(
+                                context.streams(),
+                                "verify",
+                                progress -> backup.withProgress(progress).verify())
+                        : null;
+        Output out = context.streams().out();
+        if (json) {
+            out.line(BackupsJson.of(listing, verified));
+        } else {
+            print(listing, verified, out);
+        }
+        out.flush();
+        BackupText.warning(listing).ifPresent(context.streams()::say);
+        boolean isSound = verified == null ? listing.damaged().isEmpty() : verified.isSound();
+        return isSound ? ExitCodes.OK : ExitCodes.DAMAGE;
+    }
+
+    private void print(Backup.Listing listing, Backup.@Nullable Verified verified, Output out) {
+        var table =
+                Table.aligningLeft(0).header("backup", "made", "sequence", "as of", "size", "line");
+        for (Backup.Entry backup : listing.backups()) {
+            table.row(
+                    Humanize.count(backup.number()),
+                    backup.made().toString(),
+                    Humanize.count(backup.sequence()),
+                    backup.time().toString(),
+                    Humanize.bytes(backup.bytes()),
+                    Humanize.count(backup.line()));
+        }
+        table.render(Style.of(context.streams())).forEach(out::line);
+        for (Backup.Span span : listing.spans().reversed()) {
+            out.line(
+                    "any moment from %s to %s (sequence %s to %s, line %s)"
+                            .formatted(
+                                    span.first(),
+                                    span.last(),
+                                    span.firstSequence(),
+                                    span.lastSequence(),
+                                    span.line()));
+        }
+        (verified == null ? listing.damaged() : verified.problems())
+                .forEach(problem -> out.line(words(problem)));
+        if (verified != null) {
+            out.line(summary(verified));
+        }
+    }
+
+    private static String words(Backup.Problem problem) {
+        return "%s is damaged at offset %s: %s; %s"
+                .formatted(
+                        problem.file(),
+                        problem.offset(),
+                        problem.problem(),
+                        problem.backups().isEmpty()
+                                ? "it has moments between backups"
+                                : "needed by backup " + numbers(problem.backups()));
+    }
+
+    private static String summary(Backup.Verified verified) {
+        String read =
+                "%s files, %s read"
+                        .formatted(
+                                Humanize.count(verified.files()), Humanize.bytes(verified.bytes()));
+        if (verified.isSound()) {
+            return "sound: " + read;
+        }
+        return "damaged (problems: %s): %s; %s"
+                .formatted(
+                        Humanize.count(verified.problems().size()),
+                        read,
+                        verified.sound().isEmpty()
+                                ? "no backup can be restored"
+                                : "can be restored: backup " + numbers(verified.sound()));
+    }
+
+    private static String numbers(List<Long> backups) {
+        return backups.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+}

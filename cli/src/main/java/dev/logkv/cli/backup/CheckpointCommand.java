@@ -1,0 +1,60 @@
+package dev.logkv.cli.backup;
+
+import dev.logkv.Checkpoint;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.StoreDirectory;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Copies a store as it is now. */
+@Command(
+        name = "checkpoint",
+        header = "Copy a store as it is now into a new directory.",
+        description = {
+            "On the same device this takes a moment, and little space: the copy shares all files"
+                    + " but those of the log. It is a store of its own, and what happens to one of"
+                    + " the two does not change the other.",
+            "The store may be open in another process, which goes on meanwhile."
+        },
+        footer = {"", "Examples:", "  logkv checkpoint data copies/monday"})
+public final class CheckpointCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+    @Mixin private QuietArgument quiet;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "TARGET",
+            description = "Directory for the copy, new or empty.")
+    private Path target;
+
+    @Override
+    public Integer call() {
+        try (Stores.Session session = store.openToRead()) {
+            Checkpoint made = session.db().checkpoint(target);
+            if (!quiet.isSet()) {
+                context.streams().out().line(words(made));
+            }
+        }
+        context.streams().out().flush();
+        return ExitCodes.OK;
+    }
+
+    private static String words(Checkpoint made) {
+        return "copied to %s in %s: %s shared, %s copied"
+                .formatted(
+                        made.directory(),
+                        Humanize.time(made.duration().toNanos()),
+                        Humanize.bytes(made.linkedBytes()),
+                        Humanize.bytes(made.copiedBytes()));
+    }
+}

@@ -1,0 +1,86 @@
+package dev.logkv.cli.backup;
+
+import dev.logkv.Backup;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.console.Streams;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+
+/**
+ * Backups of a store that are made until somebody presses Ctrl-C. The JVM waits then until what is
+ * being copied is there, and says what is stored.
+ */
+final class ContinuousBackup {
+
+    private final Streams streams;
+    private final Backup backup;
+    private final Path repository;
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    /** The newest backup that was told about, by its number. */
+    private long told;
+
+    ContinuousBackup(Streams streams, Backup backup, Path repository) {
+        this.streams = streams;
+        this.backup = backup;
+        this.repository = repository;
+    }
+
+    int run(Path store, Duration every, int keep) {
+        Thread atExit = Thread.ofPlatform().name("logkv-follow-end").unstarted(this::end);
+        Runtime.getRuntime().addShutdownHook(atExit);
+        try (var progress =
+                ProgressBar.on(streams, "follow", ProgressBar.UNKNOWN, Humanize::bytes)) {
+            backup.withProgress((done, total) -> making(done, total, progress))
+                    .follow(store, every, keep, made -> goesOn(made, progress));
+            return ExitCodes.INTERRUPTED;
+        } finally {
+            ended.countDown();
+            forget(atExit);
+        }
+    }
+
+    /** A backup takes longer than somebody wants to wait who has pressed Ctrl-C. */
+    private void making(long done, long total, ProgressBar progress) {
+        streams.checkInterrupted();
+        progress.update(done, total);
+    }
+
+    private boolean goesOn(Backup.Created made, ProgressBar progress) {
+        boolean isOver = streams.isInterrupted();
+        if (made.number() != told || isOver) {
+            progress.close();
+            if (told == 0) {
+                BackupText.warning(backup.list()).ifPresent(streams::say);
+                streams.say(
+                        "each backup grows until the next one begins; to restore the state that a"
+                                + " line below reports, use its sequence number");
+            }
+            told = made.number();
+            streams.out().line(BackupText.summary(made, repository));
+            streams.out().flush();
+        }
+        progress.update(made.newBytes(), ProgressBar.UNKNOWN);
+        return !isOver;
+    }
+
+    private void end() {
+        streams.interrupt();
+        try {
+            ended.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void forget(Thread atExit) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(atExit);
+        } catch (IllegalStateException e) {
+            // the JVM is ending, and the hook has run
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.logkv.cli.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Backup;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ProgressTask;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.TimeConverter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Makes a store of a backup. */
+@Command(
+        name = "restore",
+        header = "Restore a store from its backups, as it was at any moment that they have.",
+        description = {
+            "Without an option, the newest backup is restored. Everything that is needed is read"
+                    + " and checked before the store is written. If the command fails, TARGET is as"
+                    + " it was before. If it is interrupted, run it again.",
+            "'logkv backups' lists the moments that can be restored. A restored store goes on in"
+                    + " another line of history, so that a moment can be in several. A time that"
+                    + " is ambiguous, for example because a clock was wrong, is refused.",
+            "To put a store back to an earlier moment, stop the program that uses it, restore into"
+                    + " a new directory, and give that the place of the old one."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv restore /mnt/backups data",
+            "  logkv restore /mnt/backups data --until '2026-03-01 14:30'",
+            "  logkv restore /mnt/backups data --until '10m ago'"
+        })
+public final class RestoreCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+
+    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Directory with the backups.")
+    private Path repository;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "TARGET",
+            description = "Directory for the store, new or empty.")
+    private Path target;
+
+    @ArgGroup private @Nullable Moment moment;
+
+    /** Up to where the store is restored; one of the options. */
+    static final class Moment {
+
+        @Option(
+                names = "--until",
+                paramLabel = "TIME",
+                converter = TimeConverter.class,
+                description =
+                        "Restore everything that was written up to this time, and nothing later."
+                                + " Without a zone, it is UTC. A date is its beginning.")
+        private @Nullable Instant time;
+
+        @Option(
+                names = "--sequence",
+                paramLabel = "N",
+                description = "Restore no operation with a greater sequence number.")
+        private @Nullable Long sequence;
+
+        @Option(names = "--backup", paramLabel = "N", description = "Restore this backup.")
+        private @Nullable Long backup;
+    }
+
+    @Option(
+            names = "--line",
+            paramLabel = "N",
+            description =
+                    "With --until or --sequence: the line of history to look in. Default: the one"
+                            + " in use at that time, or the newest that begins before that sequence number.")
+    private @Nullable Integer line;
+
+    @Mixin private QuietArgument quiet;
+
+    @Override
+    public Integer call() {
+        if (line != null && (moment == null || moment.backup != null)) {
+            throw CommandFailure.usage("--line needs --until or --sequence");
+        }
+        Backup.Restored restored =
+                ProgressTask.of(
+                        context.streams(),
+                        "restore",
+                        progress -> restore(Backup.in(repository).withProgress(progress)));
+        if (!quiet.isSet()) {
+            context.streams().out().line(words(restored));
+        }
+        context.streams().out().flush();
+        Backup.Listing listing = Backup.in(repository).list();
+        if (moment == null) {
+            BackupText.warning(listing).ifPresent(context.streams()::say);
+        } else if (line == null && moment.sequence != null) {
+            tellOtherLines(listing, restored, moment.sequence);
+        }
+        return ExitCodes.OK;
+    }
+
+    private static String words(Backup.Restored restored) {
+        return "restored to %s in %s: %s, up to sequence number %s, as of %s"
+                .formatted(
+                        restored.store(),
+                        Humanize.time(restored.duration().toNanos()),
+                        Humanize.bytes(restored.bytes()),
+                        restored.sequence(),
+                        restored.time());
+    }
+
+    /** Somebody who has restored a wrong moment once wants the history before that. */
+    private void tellOtherLines(Backup.Listing listing, Backup.Restored restored, long sequence) {
+        int own =
+                listing.backups().stream()
+                        .filter(entry -> entry.number() == restored.backup())
+                        .mapToInt(Backup.Entry::line)
+                        .findFirst()
+                        .orElse(0);
+        String others =
+                listing.spans().stream()
+                        .filter(
+                                span ->
+                                        span.line() != own
+                                                && span.firstSequence() <= sequence
+                                                && sequence <= span.lastSequence())
+                        .map(span -> "--line " + span.line())
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        if (!others.isEmpty()) {
+            context.streams()
+                    .say(
+                            "this is line %s of history; the moment is in another one, too: %s"
+                                    .formatted(own, others));
+        }
+    }
+
+    private Backup.Restored restore(Backup all) {
+        Backup backup = line == null ? all : all.inLine(line);
+        if (moment == null) {
+            return backup.restore(target);
+        }
+        if (moment.time != null) {
+            return backup.restoreUntil(target, moment.time);
+        }
+        if (moment.sequence != null) {
+            return backup.restoreUntil(target, moment.sequence);
+        }
+        return backup.restore(target, requireNonNull(moment.backup));
+    }
+}

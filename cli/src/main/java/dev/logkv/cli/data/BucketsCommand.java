@@ -1,0 +1,83 @@
+package dev.logkv.cli.data;
+
+import dev.logkv.Bucket;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.console.Style;
+import dev.logkv.cli.console.Table;
+import dev.logkv.cli.option.StoreDirectory;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Lists the buckets. */
+@Command(
+        name = "buckets",
+        header = "List the buckets, and how many entries each has.",
+        description = "Large numbers are estimates: 'about 1,200,000'.",
+        footer = {
+            "",
+            "Examples:",
+            "  logkv buckets data",
+            "  logkv buckets data --exact",
+            "  logkv buckets data --names | xargs -n 1 logkv export data -b"
+        })
+public final class BucketsCommand implements Callable<Integer> {
+
+    /** Name of the option; scripts in the shell have it set. */
+    public static final String NAMES = "--names";
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+
+    @Option(names = "--exact", description = "Count the entries one by one.")
+    private boolean exact;
+
+    @Option(
+            names = NAMES,
+            description = "Only the names, one on each line, without the default bucket.")
+    private boolean namesOnly;
+
+    @Override
+    public Integer call() {
+        Output out = context.streams().out();
+        try (Stores.Session session = store.openToRead()) {
+            LogKV db = session.db();
+            if (namesOnly && !exact) {
+                db.bucketNames().forEach(out::line);
+            } else {
+                table(db).render(Style.of(context.streams())).forEach(out::line);
+            }
+        }
+        out.flush();
+        return ExitCodes.OK;
+    }
+
+    private Table table(LogKV db) {
+        var table = Table.aligningLeft(1).header("bucket", "entries").row("(default)", count(db));
+        for (String name : db.bucketNames()) {
+            Bucket bucket = db.findBucket(name);
+            if (bucket != null) {
+                table.row(
+                        KeyText.show(name.getBytes(StandardCharsets.UTF_8), false), count(bucket));
+            }
+        }
+        return table;
+    }
+
+    private String count(Bucket bucket) {
+        EntryCount count =
+                exact
+                        ? EntryCount.exactlyOf(bucket, Range.all(), context.streams())
+                        : EntryCount.of(bucket, Range.all());
+        return count.toString();
+    }
+}

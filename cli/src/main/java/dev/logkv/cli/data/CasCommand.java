@@ -1,0 +1,89 @@
+package dev.logkv.cli.data;
+
+import dev.logkv.Bucket;
+import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.ExpiryArguments;
+import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.StoreArguments;
+import dev.logkv.cli.option.SyncArgument;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Replaces a value if it is the expected one. */
+@Command(
+        name = "cas",
+        header = "Replace a value if it is the expected one.",
+        description =
+                "Compares and sets in one step. The exit code is 0 if the value was replaced, and 1"
+                        + " if another value is there, or none; nothing is changed then.",
+        footer = {
+            "",
+            "Examples:",
+            "  logkv cas data leader node-7 --absent",
+            "  logkv cas data leader node-8 --expect node-7",
+            "  logkv cas data lease node-7 --absent --ttl 30s"
+        })
+public final class CasCommand implements Callable<Integer> {
+
+    /** What must be there. */
+    private static final class Expected {
+
+        @Option(names = "--expect", paramLabel = "VALUE", description = "Value that must be there.")
+        private @Nullable String value;
+
+        @Option(names = "--absent", description = "The key must not exist.")
+        @SuppressWarnings("UnusedVariable") // picocli sees that it or the other one is there
+        private boolean absent;
+    }
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreArguments store;
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "Key to change.")
+    private String key;
+
+    @Parameters(index = "2", paramLabel = "NEXT", description = "New value.")
+    private String next;
+
+    @ArgGroup(multiplicity = "1")
+    private Expected expected;
+
+    @Mixin private BucketArguments bucket;
+    @Mixin private ExpiryArguments ttl;
+    @Mixin private SyncArgument sync;
+    @Mixin private HexArgument hex;
+
+    @Override
+    public Integer call() {
+        byte[] keyBytes = hex.parse(key);
+        byte[] nextBytes = hex.parse(next);
+        byte[] expectedBytes = expected.value == null ? null : hex.parse(expected.value);
+        boolean isNew = expectedBytes == null;
+        try (Stores.Session session = isNew ? store.open() : store.openExisting()) {
+            LogKV db = session.db();
+            if (!isNew && !bucket.exists(db)) {
+                context.streams().say(bucket.absence(db));
+                return ExitCodes.ABSENT;
+            }
+            Bucket target = bucket.create(db);
+            if (target.compareAndSet(
+                    keyBytes, expectedBytes, nextBytes, ttl.expiry(), sync.durability())) {
+                return ExitCodes.OK;
+            }
+            return context.absent(
+                    isNew
+                            ? "nothing stored: the key '" + key + "' exists"
+                            : "nothing stored: '" + key + "' has another value, or does not exist");
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package dev.logkv.cli.data;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Range;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.option.BoundArguments;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.StoreArguments;
+import dev.logkv.cli.option.SyncArgument;
+import dev.logkv.cli.record.KeyBounds;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Removes keys, or a range of them. */
+@Command(
+        name = "delete",
+        header = "Remove keys or a range of keys.",
+        description = {
+            "Removes all of the given keys, or none if it fails. A key that does not exist is not"
+                    + " an error.",
+            "--prefix, --from and --to remove a whole range of keys in one operation. If you give"
+                    + " several, only keys that meet all of them are removed. 'logkv scan' with the"
+                    + " same options shows these keys.",
+            "Says on standard error how many keys there were. For a large range, that is an"
+                    + " estimate."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv delete data btc",
+            "  logkv delete data visit/41 visit/42 --bucket web --sync",
+            "  logkv delete data --bucket trades --prefix xrp-eth/",
+            "  logkv delete data --from 2019 --to 2020"
+        })
+public final class DeleteCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreArguments store;
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "Keys to remove.")
+    private List<String> keys = List.of();
+
+    @Mixin private BoundArguments bounds;
+
+    @Option(names = "--all", description = "Remove every key of the bucket.")
+    private boolean all;
+
+    @Option(
+            names = {"--limit", "--reverse"},
+            hidden = true,
+            arity = "0..1",
+            description = "Not supported: these are for scans.")
+    private @Nullable String scanOption;
+
+    @Mixin private BucketArguments bucket;
+    @Mixin private SyncArgument sync;
+    @Mixin private HexArgument hex;
+    @Mixin private QuietArgument quiet;
+
+    @Override
+    public Integer call() {
+        checkArguments();
+        return keys.isEmpty() ? deleteRange(range()) : deleteKeys();
+    }
+
+    private void checkArguments() {
+        if (scanOption != null) {
+            throw CommandFailure.usage(
+                    "delete has no --limit and no --reverse: it removes every key of the range");
+        }
+        int ways = (keys.isEmpty() ? 0 : 1) + (bounds.areGiven() ? 1 : 0) + (all ? 1 : 0);
+        if (ways == 0) {
+            throw CommandFailure.usage(
+                    "nothing to remove: give keys, or a range with --prefix, --from or --to");
+        }
+        if (ways > 1) {
+            throw CommandFailure.usage("give only one of these: keys, a range, or --all");
+        }
+    }
+
+    /** Returns what to remove; everything only where that was said, and not by an empty bound. */
+    private Range range() {
+        Range range = bounds.range(hex.isSet());
+        if (!all && KeyBounds.excludeNothing(range)) {
+            throw CommandFailure.usage(
+                    "this range is the whole bucket; to remove every key of it, use --all");
+        }
+        return range;
+    }
+
+    private int deleteRange(Range range) {
+        try (Stores.Session session = store.openExisting()) {
+            Bucket target = bucket.existing(session.db());
+            remove(
+                    () -> EntryCount.of(target, range),
+                    () -> target.deleteRange(range, sync.durability()));
+        }
+        return ExitCodes.OK;
+    }
+
+    private int deleteKeys() {
+        var keyBytes = new TreeSet<byte[]>(Arrays::compareUnsigned);
+        keys.forEach(key -> keyBytes.add(hex.parse(key)));
+        try (Stores.Session session = store.openExisting()) {
+            LogKV db = session.db();
+            Bucket target = bucket.existing(db);
+            remove(
+                    () -> countExisting(target, keyBytes),
+                    () ->
+                            db.write(
+                                    batch -> keyBytes.forEach(key -> batch.delete(target, key)),
+                                    sync.durability()));
+        }
+        return ExitCodes.OK;
+    }
+
+    private static EntryCount countExisting(Bucket bucket, Set<byte[]> keys) {
+        return new EntryCount(keys.stream().filter(key -> exists(bucket, key)).count(), true);
+    }
+
+    /** Does not read the value, which may be large. */
+    private static boolean exists(Bucket bucket, byte[] key) {
+        byte[] next = Arrays.copyOf(key, key.length + 1);
+        try (Cursor cursor = bucket.scan(Range.of(key, next))) {
+            return cursor.next();
+        }
+    }
+
+    private void remove(Supplier<EntryCount> counter, Runnable deletion) {
+        String summary = quiet.isSet() ? null : summary(counter);
+        deletion.run();
+        if (summary != null) {
+            context.streams().say(summary);
+        }
+    }
+
+    /** A count that fails must not prevent the deletion, which is how corruption is cleared. */
+    private static String summary(Supplier<EntryCount> counter) {
+        try {
+            EntryCount count = counter.get();
+            return "removed " + count + (count.number() == 1 ? " key" : " keys");
+        } catch (LogKVException.Corruption cause) {
+            return "removed an unknown number of keys: " + cause.getMessage();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package dev.logkv.cli.data;
+
+import dev.logkv.Entry;
+import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.DurationConverter;
+import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.StoreDirectory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Prints one value. */
+@Command(
+        name = "get",
+        header = "Print the value of a key.",
+        description =
+                "Prints the bytes of the value as they are, and then a newline. If the key or the"
+                        + " bucket does not exist, no value is printed and the exit code is 1.",
+        footer = {
+            "",
+            "Examples:",
+            "  logkv get data btc",
+            "  logkv get data xrp-eth/1570752011620/13519807 --bucket trades",
+            "  logkv get data photo --raw > photo.jpg",
+            "  logkv get data visit/42 --bucket web --ttl"
+        })
+public final class GetCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "Key to look up.")
+    private String key;
+
+    @Mixin private BucketArguments bucket;
+    @Mixin private HexArgument hex;
+
+    @Option(names = "--raw", description = "Print the bytes of the value without a newline.")
+    private boolean raw;
+
+    @Option(
+            names = "--ttl",
+            description =
+                    "Instead of the value, print the time until the entry expires, like 29m58s, or"
+                            + " 'never'.")
+    private boolean timeToLive;
+
+    @Override
+    public Integer call() {
+        byte[] keyBytes = hex.parse(key);
+        Entry entry;
+        try (Stores.Session session = store.openToRead()) {
+            LogKV db = session.db();
+            if (!bucket.exists(db)) {
+                context.streams().say(bucket.absence(db));
+                return ExitCodes.ABSENT;
+            }
+            entry = bucket.existing(db).entry(keyBytes);
+        }
+        if (entry == null) {
+            return context.absent("there is no key '" + key + "'");
+        }
+        if (timeToLive) {
+            context.streams().out().line(timeToLive(entry.expiry()));
+            context.streams().out().flush();
+        } else {
+            print(entry.value());
+        }
+        return ExitCodes.OK;
+    }
+
+    private static String timeToLive(@Nullable Instant expiry) {
+        return expiry == null
+                ? "never"
+                : DurationConverter.words(Duration.between(Instant.now(), expiry));
+    }
+
+    private void print(byte[] value) {
+        Output out = context.streams().out();
+        if (hex.isSet()) {
+            out.line(hex.show(value));
+        } else {
+            out.write(value);
+            if (!raw) {
+                out.write('\n');
+            }
+        }
+        out.flush();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.logkv.cli.data;
+
+import dev.logkv.Cursor;
+import dev.logkv.Range;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.RangeArguments;
+import dev.logkv.cli.option.StoreDirectory;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Prints a range of entries. */
+@Command(
+        name = "scan",
+        header = "Print a range of entries.",
+        description = {
+            "Prints one entry per line, in the order of the keys: key, tab, value.",
+            "Control characters, backslashes and bytes that are not text appear as \\t, \\n, \\r,"
+                    + " \\\\ and \\xNN.",
+            "Keys are sorted by their bytes. So decimal numbers are in numeric order only if all"
+                    + " have the same number of digits, like timestamps in milliseconds."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv scan data",
+            "  logkv scan data --bucket trades --prefix xrp-eth/ --reverse --limit 10",
+            "  logkv scan data --from a --to n --hex"
+        })
+public final class ScanCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+    @Mixin private BucketArguments bucket;
+    @Mixin private RangeArguments keys;
+    @Mixin private HexArgument hex;
+
+    @Option(names = "--keys", description = "Print the keys alone.")
+    private boolean keysOnly;
+
+    @Override
+    public Integer call() {
+        Range range = keys.range(hex.isSet());
+        Output out = context.streams().out();
+        try (Stores.Session session = store.openToRead();
+                Cursor cursor = bucket.existing(session.db()).scan(range)) {
+            while (cursor.next()) {
+                context.streams().checkInterrupted();
+                String key = hex.show(cursor.key());
+                out.line(keysOnly ? key : key + '\t' + hex.show(cursor.value()));
+            }
+            out.flush();
+        }
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.logkv.cli.demo;
+
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.TemporaryPath;
+import dev.logkv.cli.console.Output;
+import dev.logkv.cli.console.Style;
+import dev.logkv.cli.console.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Shows what a store does, on a feed of market trades. */
+@Command(
+        name = "demo",
+        header = "Show what a store does, with a feed of market trades.",
+        description = {
+            "Writes trades and reads them. Then it kills a writing process with kill -9 and checks"
+                    + " that every acknowledged write is still there, that no transaction was applied"
+                    + " in part, and that a copy which followed the changes is equal. Takes well"
+                    + " under a minute. The exit code is 1 if anything is missing or damaged."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv demo",
+            "  logkv demo --seed 7 --dir market       keeps the store, for a closer look",
+            "  logkv demo --trades trades.csv"
+        })
+public final class DemoCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+
+    @Option(
+            names = "--trades",
+            paramLabel = "FILE",
+            description =
+                    "CSV file with the columns timestamp_ms, symbol, trade_id, side, price, amount."
+                            + " If the demo needs more trades, it repeats them with later times."
+                            + " Default: simulated trades.")
+    private @Nullable Path trades;
+
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description =
+                    "How many trades to write before the first kill. Default: 300,000, or as many"
+                            + " as the file has.")
+    private @Nullable Integer count;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            defaultValue = "42",
+            description =
+                    "Determines the simulated trades and when the process is killed. Default: 42.")
+    private long seed;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description =
+                    "Directory for the store, new or empty. The store is kept. Default: a temporary"
+                            + " directory, which is deleted.")
+    private @Nullable Path directory;
+
+    @Override
+    public Integer call() throws IOException {
+        if (count != null && count < 1) {
+            throw CommandFailure.usage("--count of " + count + ", at least 1");
+        }
+        FeedSource source =
+                trades == null ? new FeedSource.Simulated(seed) : FeedSource.FromFile.read(trades);
+        if (directory != null) {
+            return run(emptyDirectory(directory), source);
+        }
+        try (var temporary = TemporaryPath.directory("logkv-demo-")) {
+            return run(temporary.path(), source);
+        }
+    }
+
+    private int run(Path store, FeedSource source) throws IOException {
+        Output out = context.streams().out();
+        Style style = Style.of(context.streams());
+        int trades = count != null ? count : source.usualCount();
+        out.line(style.bold("LogKV demo: a market feed"));
+        Table.aligningLeft(2)
+                .row("feed", source.description())
+                .row("store", store + (directory == null ? " (temporary; --dir DIR keeps it)" : ""))
+                .render(style)
+                .forEach(out::line);
+        boolean isGood = new Demo(store, source, trades, seed, out, style).run();
+        return isGood ? ExitCodes.OK : ExitCodes.ABSENT;
+    }
+
+    private static Path emptyDirectory(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.list(directory)) {
+                if (files.findAny().isPresent()) {
+                    throw CommandFailure.usage(
+                            directory + " is not empty; the demo needs a new or empty directory");
+                }
+            }
+        }
+        return directory;
+    }
+}

@@ -1,0 +1,255 @@
+package dev.logkv.cli.feed;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.FeedPosition;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.BatchLine;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a store has the changes of another one. It is stored together with each batch, so that a
+ * batch that comes again does nothing, and none can be missing.
+ */
+public final class AppliedChanges {
+
+    /** The bucket that has it. */
+    public static final String BUCKET = ".applied";
+
+    private static final byte[] KEY = "sequence".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] STORE_KEY = "store".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] POSITION_KEY = "position".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] PARTIAL_KEY = "partial".getBytes(StandardCharsets.UTF_8);
+
+    // Values of PARTIAL_KEY. On disk: never change.
+    private static final String SNAPSHOT = "snapshot";
+    private static final String LOAD = "bulk load";
+
+    private final LogKV db;
+
+    /** Whether there was such a place before, and not only entries of somebody else. */
+    private boolean isCopy;
+
+    private long sequence;
+
+    /** The other store; null if it is not known. */
+    private @Nullable String store;
+
+    /** Which store the changes come from that are being read, once a line has said so. */
+    private @Nullable String source;
+
+    /** Of the last batch, if that came with one. */
+    private @Nullable FeedPosition position;
+
+    /** What the copy has only a part of, or null. */
+    private @Nullable String partial;
+
+    /** Whether this input has begun a snapshot. One of a store at sequence number 0 ends with 0. */
+    private boolean hasBegunSnapshot;
+
+    /** Whether the next commit line ends an export, and is not recorded. */
+    private boolean isDetaching;
+
+    AppliedChanges(LogKV db) {
+        this.db = db;
+        Bucket bucket = db.findBucket(BUCKET);
+        this.isCopy = bucket != null;
+        String stored = text(bucket, KEY);
+        this.sequence = stored == null ? 0 : Long.parseLong(stored);
+        this.store = text(bucket, STORE_KEY);
+        this.partial = text(bucket, PARTIAL_KEY);
+        String exact = text(bucket, POSITION_KEY);
+        this.position = exact == null ? null : FeedPosition.parse(exact);
+    }
+
+    private static @Nullable String text(@Nullable Bucket bucket, byte[] key) {
+        byte @Nullable [] value = bucket == null ? null : bucket.get(key);
+        return value == null ? null : new String(value, StandardCharsets.UTF_8);
+    }
+
+    /** Returns why a snapshot of a store is only a part of the store that it copies, or null. */
+    private static @Nullable String incompleteness(LogKV db, Snapshot snapshot) {
+        Bucket bucket = db.findBucket(BUCKET);
+        byte @Nullable [] partial = bucket == null ? null : snapshot.get(bucket, PARTIAL_KEY);
+        return partial == null
+                ? null
+                : "this store is an incomplete copy: 'logkv apply' has stored only a part of a "
+                        + new String(partial, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Refuses to pass on an incomplete copy, which would look complete without {@link #BUCKET}.
+     *
+     * @throws CommandFailure if the snapshot is of one
+     */
+    public static void checkComplete(LogKV db, Snapshot snapshot) {
+        String problem = incompleteness(db, snapshot);
+        if (problem != null) {
+            throw CommandFailure.unusable(
+                    problem + "; complete it first, or export single buckets to get what it has");
+        }
+    }
+
+    /** Warns if the snapshot is of an incomplete copy. */
+    public static void warnIfIncomplete(LogKV db, Snapshot snapshot, Streams streams) {
+        String problem = incompleteness(db, snapshot);
+        if (problem != null) {
+            streams.say(problem);
+        }
+    }
+
+    /** Returns the value of {@code changes --from} that continues this copy. */
+    String last() {
+        if (position != null && position.sequence() == sequence) { // older releases leave it stale
+            return position.toString();
+        }
+        return sequence == 0 ? FeedStartConverter.ALL : Long.toString(sequence);
+    }
+
+    /** Returns why the copy is in no state that the other store ever had, or null. */
+    @Nullable String incompleteness() {
+        return partial == null
+                ? null
+                : "the input ends inside a %s, so the copy is incomplete; %scontinue with 'changes --from %s'"
+                        .formatted(
+                                partial,
+                                partial.equals(SNAPSHOT) ? "apply a complete export, or " : "",
+                                last());
+    }
+
+    /**
+     * Returns whether a batch is not here yet.
+     *
+     * @throws BadRecordException if others are missing before it, or it comes from another store
+     *     than those that are here
+     */
+    boolean isNew(BatchLine.Commit commit, String place) throws BadRecordException {
+        source = commit.store() == null ? source : commit.store();
+        boolean isPlain = commit.sequence() == 0 && !commit.isContinued();
+        if (isPlain && commit.store() == null) {
+            return true;
+        }
+        boolean isSnapshot =
+                !isPlain && commit.after() == commit.sequence() && !commit.isContinued();
+        if (!isSnapshot && store != null && source != null && !store.equals(source)) {
+            throw BadRecordException.finalAt(
+                    place,
+                    "these changes are of store %s, and this is a copy of %s; begin again with 'changes --from all'"
+                            .formatted(source, store));
+        }
+        if (isPlain && lacksPiecesBefore(commit.position())) {
+            throw BadRecordException.finalAt(
+                    place,
+                    "these changes start inside a bulk load whose earlier pieces are missing; continue with 'changes --from %s'"
+                            .formatted(last()));
+        }
+        if (isSnapshot && !SNAPSHOT.equals(partial)) {
+            throw gap(place, "this line ends a snapshot whose beginning is missing");
+        }
+        if (!isSnapshot && commit.after() > sequence) {
+            throw gap(
+                    place,
+                    "the changes after %s are missing, these come after %s"
+                            .formatted(sequence, commit.after()));
+        }
+        return isPlain
+                || isSnapshot
+                || commit.sequence() > sequence
+                || (commit.isContinued() && commit.sequence() == sequence);
+    }
+
+    private BadRecordException gap(String place, String problem) {
+        return BadRecordException.finalAt(
+                place,
+                "%s; begin again with 'changes --from all'%s"
+                        .formatted(problem, isCopy ? "" : " and a new directory"));
+    }
+
+    /** The pieces of a load share one number, so only positions show a gap between them. */
+    private boolean lacksPiecesBefore(@Nullable FeedPosition start) {
+        return start != null
+                && start.isInsideLoad()
+                && start.sequence() >= sequence
+                && (position == null || position.compareTo(start) < 0);
+    }
+
+    /** Adds to a batch how far the store is after it. If writing that fails, discard this. */
+    public void add(BatchLine.Commit commit, Batch batch) {
+        if (isDetaching) {
+            isDetaching = false;
+            return;
+        }
+        boolean endsSnapshot = hasBegunSnapshot && commit.store() != null;
+        if (commit.sequence() == 0 && !commit.isContinued() && !endsSnapshot) {
+            return;
+        }
+        hasBegunSnapshot = false;
+        if (!commit.isContinued()) {
+            sequence = commit.sequence();
+            update(batch, KEY, null, sequence);
+        }
+        store = update(batch, STORE_KEY, store, source == null ? store : source);
+        position = update(batch, POSITION_KEY, position, commit.position());
+        partial = update(batch, PARTIAL_KEY, partial, commit.isContinued() ? LOAD : null);
+    }
+
+    /** Adds a value to a batch if it has changed, and returns it. */
+    private <T> @Nullable T update(Batch batch, byte[] key, @Nullable T old, @Nullable T value) {
+        if (value == null && old != null) {
+            batch.delete(db.bucket(BUCKET), key);
+        } else if (value != null && !value.equals(old)) {
+            batch.put(db.bucket(BUCKET), key, value.toString().getBytes(StandardCharsets.UTF_8));
+        }
+        return value;
+    }
+
+    /**
+     * Checks that what is here may be replaced by another store.
+     *
+     * @throws IllegalArgumentException if it comes from no other store
+     */
+    void checkReplaceable() {
+        if (!isCopy && (db.first() != null || !db.bucketNames().isEmpty())) {
+            throw new IllegalArgumentException(
+                    "this store is no copy, and everything in it would be replaced: name a new"
+                            + " directory for the copy");
+        }
+    }
+
+    boolean isCopy() {
+        return isCopy;
+    }
+
+    /** Makes the copy an independent store, as the last batch of an export does. */
+    void detach() {
+        db.dropBucket(BUCKET);
+        isDetaching = true;
+        isCopy = false;
+        hasBegunSnapshot = false;
+        partial = null;
+        position = null;
+        sequence = 0;
+        store = null;
+    }
+
+    /** Records that the store is about to be emptied, and is incomplete from now on. */
+    void beginSnapshot() {
+        Bucket bucket = db.bucket(BUCKET);
+        db.write(
+                batch -> {
+                    batch.deleteRange(bucket, Range.all());
+                    partial = update(batch, PARTIAL_KEY, null, SNAPSHOT);
+                });
+        position = null;
+        hasBegunSnapshot = true;
+        isCopy = true;
+        sequence = 0;
+        store = null;
+    }
+}

@@ -1,0 +1,171 @@
+package dev.logkv.cli.feed;
+
+import dev.logkv.Change;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.BatchLine;
+import dev.logkv.cli.record.BatchReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the batches of a file, each whole or not at all. For one thread, and one file. */
+final class BatchWriter {
+
+    private final LogKV db;
+    private final Durability durability;
+
+    /** How far this store has the changes of another one, or null if they come from none. */
+    private final @Nullable AppliedChanges applied;
+
+    private final List<Change> changes = new ArrayList<>();
+
+    /** What must be alone in its batch. */
+    private @Nullable BatchLine alone;
+
+    private boolean hasRead;
+    private long operations;
+    private final AtomicLong batches = new AtomicLong();
+
+    /**
+     * @param applied how far the store has the changes of another one, or null if these come from
+     *     none
+     */
+    BatchWriter(LogKV db, Durability durability, @Nullable AppliedChanges applied) {
+        this.db = db;
+        this.durability = durability;
+        this.applied = applied;
+    }
+
+    /**
+     * Applies all batches. What is left at the end of the file is one, too, unless it comes from
+     * another store: then the rest of it may be missing.
+     *
+     * @param onLine is called after each line that was read
+     * @throws BadRecordException if a line is malformed; nothing of its batch was applied, but all
+     *     batches before it
+     */
+    void run(BatchReader lines, Runnable onLine) throws IOException, BadRecordException {
+        for (BatchLine line = lines.next(); line != null; line = lines.next()) {
+            onLine.run();
+            hasRead = true;
+            switch (line) {
+                case BatchLine.Clear clear when clear.isExport() && applied == null ->
+                        throw BadRecordException.finalAt(
+                                lines.place(),
+                                "this is the export of a whole store; use 'logkv apply' for it");
+                case BatchLine.Operation(Change.DropBucket _), BatchLine.Clear _ -> {
+                    checkAlone(alone != null || !changes.isEmpty() ? line : null, lines);
+                    alone = line;
+                }
+                case BatchLine.Operation(Change change) -> {
+                    checkAlone(alone, lines);
+                    changes.add(change);
+                }
+                case BatchLine.Part first -> {
+                    checkAlone(alone, lines);
+                    changes.add(ValueParts.join(first, lines));
+                }
+                case BatchLine.Commit end -> {
+                    if (applied == null || applied.isNew(end, lines.place())) {
+                        commit(end);
+                    }
+                    alone = null;
+                    changes.clear();
+                }
+            }
+        }
+        if (applied == null) {
+            commit(BatchLine.Commit.PLAIN);
+        }
+    }
+
+    /**
+     * @param misplaced what has others beside it, or null
+     */
+    private static void checkAlone(@Nullable BatchLine misplaced, BatchReader lines)
+            throws BadRecordException {
+        if (misplaced != null) {
+            throw BadRecordException.at(
+                    lines.place(),
+                    (misplaced instanceof BatchLine.Clear ? "clear" : "dropBucket")
+                            + " must be the only operation of its batch; put commit lines around it");
+        }
+    }
+
+    private void commit(BatchLine.Commit end) {
+        boolean isEmpty = alone == null && changes.isEmpty();
+        if (alone instanceof BatchLine.Operation(Change drop)) {
+            if (applied != null && drop.bucket().equals(AppliedChanges.BUCKET)) {
+                applied.detach();
+            } else {
+                db.dropBucket(drop.bucket());
+            }
+        } else if (alone != null) {
+            clear();
+        }
+        if (applied != null) {
+            changes.forEach(change -> db.bucket(change.bucket())); // the other store has them all
+        }
+        db.write(
+                batch -> {
+                    changes.forEach(change -> Changes.add(change, db, batch));
+                    if (applied != null) {
+                        applied.add(end, batch);
+                    }
+                },
+                durability);
+        if (alone != null && durability == Durability.SYNC) {
+            db.sync();
+        }
+        if (!isEmpty) {
+            operations += alone == null ? changes.size() : 1;
+            batches.incrementAndGet();
+        }
+    }
+
+    private void clear() {
+        if (applied != null) {
+            applied.checkReplaceable();
+            applied.beginSnapshot();
+        } else {
+            db.dropBucket(AppliedChanges.BUCKET); // first: nothing is certain from here on
+        }
+        db.bucketNames().stream()
+                .filter(name -> !name.equals(AppliedChanges.BUCKET))
+                .forEach(db::dropBucket);
+        db.deleteRange(Range.all());
+    }
+
+    /** Returns why the store is an incomplete copy after {@link #run}, or null. */
+    @Nullable String incompleteness() {
+        if (applied != null && alone instanceof BatchLine.Clear) {
+            return "the input ends after the first line of a snapshot, which was not applied";
+        }
+        return applied == null ? null : applied.incompleteness();
+    }
+
+    /** Returns whether {@link #run} was to begin a copy, and found no line. */
+    boolean hasBegunNoCopy() {
+        return applied != null && !hasRead && !applied.isCopy();
+    }
+
+    /** Returns whether {@link #run} left out a last batch that had no commit line. */
+    boolean hasCutBatch() {
+        return applied != null && (alone != null || !changes.isEmpty());
+    }
+
+    /** Returns how many operations were applied. */
+    long operations() {
+        return operations;
+    }
+
+    /** Returns how many batches were applied. May be called by any thread. */
+    long batches() {
+        return batches.get();
+    }
+}

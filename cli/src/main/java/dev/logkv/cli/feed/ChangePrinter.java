@@ -1,0 +1,222 @@
+package dev.logkv.cli.feed;
+
+import dev.logkv.Change;
+import dev.logkv.ChangeBatch;
+import dev.logkv.ChangeFeed;
+import dev.logkv.FeedPosition;
+import dev.logkv.LogKV;
+import dev.logkv.Snapshot;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.record.BatchLineWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Prints what a feed returns, and says what is done with. For one thread. */
+final class ChangePrinter {
+
+    /** What the store is told of what was printed. */
+    enum Acknowledgement {
+        /** Nothing: the feed has no name. */
+        NONE,
+
+        /** All of it. */
+        ALL,
+
+        /**
+         * What whoever reads it must have by now: that of which {@link #READER_BYTES} were printed
+         * since. The rest may be in a pipe that breaks.
+         */
+        LATE
+    }
+
+    private static final Duration PATIENCE = Duration.ofMillis(200);
+
+    private static final long ACKNOWLEDGE_NANOS = 1_000_000_000;
+    private static final long READER_BYTES = 16 << 20;
+
+    private final Streams streams;
+    private final LogKV db;
+    private final ChangeFeed feed;
+    private final BatchLineWriter lines;
+    private final AtomicLong batches = new AtomicLong();
+
+    /** Up to this sequence number everything was printed. */
+    private long printed;
+
+    /** Whether the reader has said how far it is. */
+    private final boolean isResumed;
+
+    private final boolean hasPositions;
+
+    /** What is acknowledged next, if that is done late, and how much had been printed then. */
+    private long markSequence;
+
+    private long markBytes;
+
+    private boolean isStoreNamed;
+
+    /**
+     * @param after whoever reads has everything up to this sequence number
+     * @param hasPositions whether commit lines include the feed's position
+     */
+    ChangePrinter(Streams streams, LogKV db, ChangeFeed feed, long after, boolean hasPositions) {
+        this.streams = streams;
+        this.db = db;
+        this.feed = feed;
+        this.lines = new BatchLineWriter(streams.out());
+        this.isResumed = after > 0 || feed.position().isInsideLoad();
+        this.hasPositions = hasPositions;
+        this.printed = Math.max(after, feed.sequence());
+        this.markSequence = feed.sequence();
+    }
+
+    /** Returns how many batches were printed. May be called by any thread. */
+    long batches() {
+        return batches.get();
+    }
+
+    /**
+     * Prints what there is.
+     *
+     * @param follow whether to wait for more, until an interruption
+     */
+    void print(Acknowledgement acknowledgement, boolean follow) {
+        try {
+            Snapshot snapshot = feed.snapshot();
+            checkSource(snapshot, follow);
+            if (snapshot != null) {
+                SnapshotLines.write(
+                        db, snapshot, lines, /* isExport= */ false, streams::checkInterrupted);
+                commit(snapshot.sequence(), snapshot.sequence(), false);
+                snapshot.close();
+            } else if (isResumed) {
+                commit(0, 0, false); // for a copy, also if nothing else comes
+            }
+            printChanges(acknowledgement, follow);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A feed that is followed or resumed can still deliver the rest of an incomplete copy. */
+    private void checkSource(@Nullable Snapshot snapshot, boolean follow) {
+        if (snapshot == null) {
+            try (Snapshot now = db.snapshot()) {
+                AppliedChanges.warnIfIncomplete(db, now, streams);
+            }
+        } else if (follow) {
+            AppliedChanges.warnIfIncomplete(db, snapshot, streams);
+        } else {
+            AppliedChanges.checkComplete(db, snapshot);
+        }
+    }
+
+    private void printChanges(Acknowledgement acknowledgement, boolean follow) throws IOException {
+        long acknowledged = System.nanoTime();
+        while (true) {
+            ChangeBatch batch = feed.next();
+            if (batch != null && isNew(batch)) {
+                printCreatedBuckets(batch.changes());
+                if (batch.isContinued()) {
+                    commitUpTo(batch.sequence()); // pieces do not advance a copy's number
+                }
+                print(batch);
+                commit(batch.sequence(), printed, batch.isContinued());
+                printed = batch.isContinued() ? printed : batch.sequence();
+            } else if (batch == null && feed.sequence() > printed) {
+                printCreatedBuckets(List.of());
+                commit(feed.sequence(), printed, false);
+                printed = feed.sequence();
+            }
+            boolean isOver = streams.isInterrupted() || (batch == null && !follow);
+            boolean isDue = System.nanoTime() - acknowledged >= ACKNOWLEDGE_NANOS;
+            if (batch == null || isOver || isDue) {
+                streams.out().flush();
+            }
+            if (isOver || isDue) {
+                acknowledge(acknowledgement);
+                acknowledged = System.nanoTime();
+            }
+            streams.checkInterrupted();
+            if (isOver) {
+                return;
+            }
+            if (batch == null) {
+                pause();
+            }
+        }
+    }
+
+    /** The first of these lines says which store the numbers are of. */
+    private void commit(long sequence, long after, boolean isContinued) throws IOException {
+        commit(sequence, after, isContinued, hasPositions ? feed.position() : null);
+    }
+
+    private void commit(
+            long sequence, long after, boolean isContinued, @Nullable FeedPosition position)
+            throws IOException {
+        lines.commit(sequence, after, isContinued, isStoreNamed ? null : db.storeId(), position);
+        isStoreNamed = true;
+    }
+
+    /** Prints the new buckets that the next changes do not mention anyway. */
+    private void printCreatedBuckets(List<Change> next) throws IOException {
+        boolean isPrinted = false;
+        for (String name : feed.createdBuckets()) {
+            if (!name.equals(AppliedChanges.BUCKET)
+                    && next.stream().noneMatch(change -> change.bucket().equals(name))) {
+                lines.bucket(name);
+                isPrinted = true;
+            }
+        }
+        if (isPrinted && !next.isEmpty() && next.getFirst() instanceof Change.DropBucket) {
+            // A drop must be alone in its batch. Any number before its own resumes with it.
+            commitUpTo(feed.sequence() - 1);
+        }
+    }
+
+    /** Ends the bucket creations before a batch with a commit line of their own. */
+    private void commitUpTo(long sequence) throws IOException {
+        if (sequence > printed) {
+            commit(sequence, printed, false, null);
+            printed = sequence;
+        }
+    }
+
+    /** A piece of a load has the number of what came before it. */
+    private boolean isNew(ChangeBatch batch) {
+        return batch.sequence() > printed || (batch.isContinued() && batch.sequence() == printed);
+    }
+
+    /** Prints all changes but those of the place that a copy keeps for itself. */
+    private void print(ChangeBatch batch) throws IOException {
+        for (Change change : batch.changes()) {
+            if (!change.bucket().equals(AppliedChanges.BUCKET)) {
+                lines.change(change);
+            }
+        }
+        batches.incrementAndGet();
+    }
+
+    private void acknowledge(Acknowledgement kind) {
+        if (kind == Acknowledgement.ALL) {
+            feed.acknowledge();
+        } else if (kind == Acknowledgement.LATE && lines.bytes() - markBytes >= READER_BYTES) {
+            feed.acknowledge(markSequence);
+            markSequence = feed.sequence();
+            markBytes = lines.bytes();
+        }
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(PATIENCE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

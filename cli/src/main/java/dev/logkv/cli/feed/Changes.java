@@ -1,0 +1,33 @@
+package dev.logkv.cli.feed;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.Change;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+
+/** Repeats in a store what was done in another one, or what a file says. */
+public final class Changes {
+
+    private Changes() {}
+
+    /**
+     * Adds a change to a batch. Only a put creates its bucket: without one there is nothing to
+     * remove. A batch can empty a bucket, but not drop it.
+     */
+    public static void add(Change change, LogKV db, Batch batch) {
+        String name = change.bucket();
+        Bucket bucket = change instanceof Change.Put ? db.bucket(name) : db.findBucket(name);
+        if (bucket == null) {
+            return;
+        }
+        switch (change) {
+            case Change.Put put when put.expiry() != null ->
+                    batch.put(bucket, put.key(), put.value(), put.expiry());
+            case Change.Put put -> batch.put(bucket, put.key(), put.value());
+            case Change.Delete delete -> batch.delete(bucket, delete.key());
+            case Change.DeleteRange delete -> batch.deleteRange(bucket, delete.range());
+            case Change.DropBucket _ -> batch.deleteRange(bucket, Range.all());
+        }
+    }
+}

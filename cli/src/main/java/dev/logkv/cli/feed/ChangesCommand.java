@@ -1,0 +1,163 @@
+package dev.logkv.cli.feed;
+
+import dev.logkv.ChangeFeed;
+import dev.logkv.FeedLost;
+import dev.logkv.FeedPosition;
+import dev.logkv.FeedStart;
+import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.InterruptReporter;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.option.StoreDirectory;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Prints what is written to a store, batch by batch. */
+@Command(
+        name = "changes",
+        header = "Print what is written to a store, as JSON lines.",
+        description = {
+            "Prints every batch once, whole and in order, in the lines that 'logkv write' reads."
+                    + " 'logkv apply' keeps another store in step with them. The store may be open in"
+                    + " another process. A batch comes when it is durable, about a second after it"
+                    + " was written.",
+            "With --name the next call goes on where this one has ended, and the store keeps its log"
+                    + " until then: up to 1 GiB, and for seven days. If it could not keep all, the"
+                    + " exit code is 4, and '--from all' begins again. A name has one consumer at a time."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv changes data --follow | logkv apply copy",
+            "  logkv changes a --name b --positions --from $(logkv apply b --last) |",
+            "    logkv apply b",
+            "  logkv changes data --name audit --from now >> audit.jsonl",
+            "  logkv changes data --name audit --drop"
+        })
+public final class ChangesCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of the feed.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--from",
+            paramLabel = "PLACE",
+            converter = FeedStartConverter.class,
+            description =
+                    "Where to begin: 'all' for what the store has and what comes then, 'now', 'oldest'"
+                            + " for the oldest change that is left, or the number or position"
+                            + " of a commit line, to"
+                            + " go on after it. A known name goes on where it was, unless this is"
+                            + " 'all', a number or a position. Default: all.")
+    private FeedStartConverter.@Nullable From from;
+
+    @Option(
+            names = "--positions",
+            description =
+                    "Add a position to commit lines. Unlike a number, it resumes inside a bulk load"
+                            + " and is refused by any other store. Implied by a position in --from.")
+    private boolean positions;
+
+    @Option(names = "--follow", description = "Go on until Ctrl-C, as more is written.")
+    private boolean follow;
+
+    @Option(names = "--drop", description = "Forget the name, and print nothing.")
+    private boolean drop;
+
+    @Override
+    public Integer call() {
+        if (drop) {
+            return drop();
+        }
+        try (Stores.Session session = store.openToRead();
+                ChangeFeed feed = open(session.db())) {
+            long after = start() instanceof FeedStart.After(long sequence) ? sequence : 0;
+            ChangePrinter printed =
+                    new ChangePrinter(
+                            context.streams(),
+                            session.db(),
+                            feed,
+                            after,
+                            positions || position() != null);
+            try (var end =
+                    new InterruptReporter(
+                            context.streams(),
+                            () -> "batches printed: " + Humanize.count(printed.batches()))) {
+                return end.run(() -> printed.print(acknowledgement(), follow));
+            }
+        } catch (FeedLost lost) {
+            throw CommandFailure.unusable(lost.getMessage() + ", '--from all'");
+        }
+    }
+
+    /** Whoever says what he has keeps account of it, and may not have all that was printed. */
+    private ChangePrinter.Acknowledgement acknowledgement() {
+        if (name == null) {
+            return ChangePrinter.Acknowledgement.NONE;
+        }
+        return start() instanceof FeedStart.After || start() instanceof FeedStart.WithSnapshot
+                ? ChangePrinter.Acknowledgement.LATE
+                : ChangePrinter.Acknowledgement.ALL;
+    }
+
+    private @Nullable FeedStart start() {
+        return from == null ? null : from.start();
+    }
+
+    private @Nullable FeedPosition position() {
+        return from == null ? null : from.position();
+    }
+
+    private ChangeFeed open(LogKV db) {
+        FeedPosition position = position();
+        if (position != null) {
+            return name == null ? db.changesAfter(position) : db.changesAfter(name, position);
+        }
+        FeedStart start = from == null ? FeedStart.snapshot() : from.start();
+        if (name == null) {
+            return db.changes(start);
+        }
+        if (start instanceof FeedStart.After after) {
+            return resume(db, name, after);
+        }
+        if (start() instanceof FeedStart.WithSnapshot) {
+            db.dropFeed(name);
+        }
+        return db.changes(name, start);
+    }
+
+    /** Opens a feed after a number, wherever the name was acknowledged. */
+    private static ChangeFeed resume(LogKV db, String name, FeedStart.After start) {
+        try (ChangeFeed unnamed = db.changes(start)) {
+            try {
+                db.changes(name, start).close(); // throws for a feed of another store
+            } catch (FeedLost lost) {
+                // Acknowledgements lag, so the consumer may already have all that is gone.
+                if (lost.firstSequence() > start.sequence() + 1) {
+                    throw lost;
+                }
+            }
+            return db.changesAfter(name, unnamed.position());
+        }
+    }
+
+    private int drop() {
+        String known = name;
+        if (known == null) {
+            throw CommandFailure.usage("--drop needs --name");
+        }
+        try (Stores.Session session = store.openToRead()) {
+            return session.db().dropFeed(known) ? ExitCodes.OK : ExitCodes.ABSENT;
+        }
+    }
+}

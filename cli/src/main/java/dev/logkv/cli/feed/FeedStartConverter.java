@@ -1,0 +1,44 @@
+package dev.logkv.cli.feed;
+
+import dev.logkv.FeedPosition;
+import dev.logkv.FeedStart;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads where a feed begins. */
+final class FeedStartConverter implements ITypeConverter<FeedStartConverter.From> {
+
+    /** Stands for everything that there is, and what comes then. */
+    static final String ALL = "all";
+
+    /**
+     * The value of {@code --from}.
+     *
+     * @param position if one was given; the start is then after its sequence number
+     */
+    record From(FeedStart start, @Nullable FeedPosition position) {}
+
+    @Override
+    public From convert(String text) {
+        return switch (text) {
+            case ALL -> new From(FeedStart.snapshot(), null);
+            case "now" -> new From(FeedStart.now(), null);
+            case "oldest" -> new From(FeedStart.oldest(), null);
+            default -> after(text);
+        };
+    }
+
+    private static From after(String text) {
+        try {
+            FeedPosition position = text.contains(":") ? FeedPosition.parse(text) : null;
+            long sequence = position == null ? Long.parseLong(text) : position.sequence();
+            return new From(FeedStart.after(sequence), position);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(
+                    "'"
+                            + text
+                            + "' is no place; use all, now, oldest or the number or position of a commit line");
+        }
+    }
+}

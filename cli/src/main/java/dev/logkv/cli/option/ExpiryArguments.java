@@ -1,0 +1,30 @@
+package dev.logkv.cli.option;
+
+import dev.logkv.Expiry;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say when an updated value expires. */
+public final class ExpiryArguments {
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Time after which the new value expires: 500ms, 30s, 10m, 2h or 7d.")
+    private @Nullable Duration timeToLive;
+
+    @Option(
+            names = "--keep-ttl",
+            description =
+                    "Keep the expiry of the old value. --ttl then applies only if there is none.")
+    private boolean keeps;
+
+    public Expiry expiry() {
+        if (timeToLive == null) {
+            return keeps ? Expiry.keep() : Expiry.never();
+        }
+        return keeps ? Expiry.keepOrAfter(timeToLive) : Expiry.after(timeToLive);
+    }
+}

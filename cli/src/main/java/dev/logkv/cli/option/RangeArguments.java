@@ -1,0 +1,23 @@
+package dev.logkv.cli.option;
+
+import dev.logkv.Range;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Which entries a command visits, in which direction, and how many. */
+public final class RangeArguments {
+
+    @Mixin private BoundArguments bounds;
+
+    @Option(names = "--reverse", description = "Start with the greatest key.")
+    private boolean reverse;
+
+    @Option(names = "--limit", paramLabel = "N", description = "At most N entries.")
+    private long limit = Long.MAX_VALUE;
+
+    /** Returns the range, whose bounds were given as text or as hexadecimal digits. */
+    public Range range(boolean isHex) {
+        Range range = bounds.range(isHex).limit(limit);
+        return reverse ? range.reversed() : range;
+    }
+}

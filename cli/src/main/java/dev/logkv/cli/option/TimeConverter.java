@@ -1,0 +1,90 @@
+package dev.logkv.cli.option;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Reads a moment: {@code 2026-03-01T14:30:00Z}, with any zone, with a space for the T, without
+ * seconds, a date, {@code today} or {@code yesterday} for their beginning, {@code now}, or {@code
+ * 10m ago}. Without a zone it is UTC, as in all that the command prints.
+ */
+public final class TimeConverter implements ITypeConverter<Instant> {
+
+    private static final String AGO = " ago";
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d{2}-\\d{2}");
+    private static final Pattern ZONE = Pattern.compile(".*(Z|[+-]\\d{2}(:?\\d{2})?|])");
+    private static final Pattern SHORT_OFFSET = Pattern.compile("(.*[+-]\\d{2})(\\d{2})?");
+
+    private final InstantSource clock;
+
+    public TimeConverter() {
+        this(InstantSource.system());
+    }
+
+    public TimeConverter(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public Instant convert(String text) {
+        String time = text.strip();
+        try {
+            if (time.endsWith(AGO)) {
+                String span = time.substring(0, time.length() - AGO.length());
+                return clock.instant().minus(new DurationConverter().convert(span.strip()));
+            }
+            if (time.equalsIgnoreCase("now")) {
+                return clock.instant();
+            }
+            if (time.equalsIgnoreCase("today") || time.equalsIgnoreCase("yesterday")) {
+                Instant today = clock.instant().truncatedTo(ChronoUnit.DAYS);
+                return today.minus(time.length() == 5 ? 0 : 1, ChronoUnit.DAYS);
+            }
+            if (DATE.matcher(time).matches()) {
+                return LocalDate.parse(time).atStartOfDay().toInstant(ZoneOffset.UTC);
+            }
+            String iso =
+                    time.replaceFirst("(?i) *(z|utc|gmt)$", "Z")
+                            .replaceFirst("(?<=^\\d{4}-\\d{2}-\\d{2})[ Tt]+", "T")
+                            .replaceFirst("T(?=\\d:)", "T0")
+                            .replaceFirst(" (?=[+-])", "");
+            int clockTime = iso.indexOf('T') + 1;
+            return clockTime > 0 && ZONE.matcher(iso.substring(clockTime)).matches()
+                    ? ZonedDateTime.parse(withColon(iso)).toInstant()
+                    : LocalDateTime.parse(iso).toInstant(ZoneOffset.UTC);
+        } catch (DateTimeException e) {
+            throw new TypeConversionException(
+                    "'%s' is not a moment%s; use 2026-03-01T14:30:00Z, 2026-03-01 14:30 (UTC),"
+                                    .formatted(text, reason(time))
+                            + " 2026-03-01 (its beginning in UTC) or '10m ago'");
+        }
+    }
+
+    /** Returns a time with an offset like +0100 or +01 in the one form that is understood. */
+    private static String withColon(String iso) {
+        var offset = SHORT_OFFSET.matcher(iso);
+        if (!offset.matches() || iso.endsWith("]")) {
+            return iso;
+        }
+        return offset.group(1) + ":" + (offset.group(2) == null ? "00" : offset.group(2));
+    }
+
+    private static String reason(String time) {
+        if (time.matches("\\d{1,2}:\\d{2}.*")) {
+            return ", because the day is missing";
+        }
+        if (time.matches("\\d{1,2}[./-]\\d{1,2}[./-]\\d{2,4}.*")) {
+            return ", because day and month could be either way round";
+        }
+        return "";
+    }
+}

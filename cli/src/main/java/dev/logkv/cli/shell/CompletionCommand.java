@@ -1,0 +1,33 @@
+package dev.logkv.cli.shell;
+
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.ExitCodes;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParentCommand;
+
+/** Prints what makes a shell complete the command line. */
+@Command(
+        name = "completion",
+        header = "Print a script with which bash and zsh complete commands and options.",
+        description = "For this shell only, or for every new one:",
+        footer = {
+            "",
+            "Examples:",
+            "  source <(logkv completion)",
+            "  logkv completion > ~/.local/share/bash-completion/completions/logkv"
+        })
+public final class CompletionCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+
+    @Override
+    public Integer call() {
+        CommandLine all = context.newCommandTree(context.streams(), context.stores()).model();
+        context.streams().out().line(AutoComplete.bash("logkv", all));
+        context.streams().out().flush();
+        return ExitCodes.OK;
+    }
+}

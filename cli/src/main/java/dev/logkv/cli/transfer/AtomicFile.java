@@ -1,0 +1,93 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.cli.command.TemporaryPath;
+import dev.logkv.engine.fs.FileFailure;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file that is there whole or not at all. What a link leads to is replaced, and not the link; a
+ * device or a pipe is written to, and never replaced. Who may read the old file may read the new.
+ */
+final class AtomicFile {
+
+    private AtomicFile() {}
+
+    /** Writes the content of a file, and closes the stream. */
+    @FunctionalInterface
+    interface Content {
+        void write(OutputStream out) throws IOException;
+    }
+
+    static void write(Path file, Content content) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            content.write(new Target(Files.newOutputStream(file, StandardOpenOption.WRITE), file));
+            return;
+        }
+        Path target = Files.exists(file) ? file.toRealPath() : file;
+        try (TemporaryPath unfinished = beside(target)) {
+            Path written = unfinished.path();
+            Set<PosixFilePermission> permissions = permissions(target);
+            if (permissions != null) {
+                Set<PosixFilePermission> meanwhile = EnumSet.of(PosixFilePermission.OWNER_WRITE);
+                meanwhile.addAll(permissions);
+                Files.setPosixFilePermissions(written, meanwhile);
+            }
+            content.write(
+                    new Target(Files.newOutputStream(written, StandardOpenOption.WRITE), target));
+            if (permissions != null) {
+                Files.setPosixFilePermissions(written, permissions);
+            }
+            Files.move(written, target, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Names the file when it takes no more: the system only says that the device is full. */
+    private static final class Target extends FilterOutputStream {
+
+        private final Path file;
+
+        Target(OutputStream out, Path file) {
+            super(out);
+            this.file = file;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            try {
+                out.write(bytes, offset, length);
+            } catch (IOException e) {
+                throw new IOException("cannot write " + file + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /**
+     * Returns who may read and write a file, or null if it is new, or if the system has no such.
+     */
+    private static @Nullable Set<PosixFilePermission> permissions(Path file) throws IOException {
+        var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        return view == null || !Files.exists(file) ? null : view.readAttributes().permissions();
+    }
+
+    /** A failure names the file that was asked for, which is the one that people know. */
+    private static TemporaryPath beside(Path target) throws IOException {
+        try {
+            return TemporaryPath.beside(target, ".unfinished-");
+        } catch (FileSystemException e) {
+            String message = String.valueOf(FileFailure.explained(e).getMessage());
+            throw new IOException(message.replace(e.getFile(), target.toString()), e);
+        }
+    }
+}

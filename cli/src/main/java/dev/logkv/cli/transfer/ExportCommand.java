@@ -1,0 +1,326 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.Bucket;
+import dev.logkv.Change;
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.feed.AppliedChanges;
+import dev.logkv.cli.feed.SnapshotLines;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.RangeArguments;
+import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.cli.record.BatchLineWriter;
+import dev.logkv.cli.record.CsvRecordWriter;
+import dev.logkv.cli.record.CsvShape;
+import dev.logkv.cli.record.CsvShapeFinder;
+import dev.logkv.cli.record.JsonValueWriter;
+import dev.logkv.cli.record.JsonlRecordWriter;
+import dev.logkv.cli.record.RecordFormat;
+import dev.logkv.cli.record.RecordWriter;
+import dev.logkv.cli.record.ValueColumns;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** Writes the entries of a bucket, or a whole store, to a file. */
+@Command(
+        name = "export",
+        header = "Write a bucket, or the whole store, to a file.",
+        description = {
+            "Writes the entries as they are at one moment, in the order of their keys. 'logkv"
+                    + " import' can read them again. Other buckets and expiry times are left out,"
+                    + " and a message says so. --all writes the whole store, for 'logkv apply'.",
+            "",
+            "csv: if all values are lines of one table, as an import of CSV stores them, the file"
+                    + " gets all columns of that table. A line that lacks some has \\N there, which"
+                    + " an import leaves out. A message says which --key an import needs. Otherwise"
+                    + " the columns are key,value, or key_hex,value_hex if a key or a value is not"
+                    + " text. To choose the columns, export reads the entries twice.",
+            "jsonl: each line is {\"key\":\"...\",\"value\":\"...\"}. A key or value that is not"
+                    + " text is written as hexadecimal digits and is called key_hex or value_hex.",
+            "With --values, the lines are the values alone, as they are stored. Each must be a JSON"
+                    + " object. As csv they are a table without the keys, and their members must be"
+                    + " strings, numbers, booleans or null. tsv is csv with tabs."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv export data --bucket trades > trades.csv",
+            "  logkv export data --bucket trades --prefix xrp-eth/ --output xrp-eth.jsonl",
+            "  logkv export data --bucket events --values | jq .user",
+            "  logkv export data --bucket trades --values --format csv --spreadsheet",
+            "  logkv export data --all --output all.jsonl && logkv apply new all.jsonl"
+        })
+public final class ExportCommand implements Callable<Integer> {
+
+    /** Names of standard output. A file that it goes to has more in it, and is not replaced. */
+    private static final Set<String> STANDARD_OUTPUT = Set.of("-", "/dev/stdout", "/dev/fd/1");
+
+    private static final Set<String> OPTIONS_OF_ALL = Set.of("--all", "--output", "--debug");
+
+    @Spec private CommandSpec spec;
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreDirectory store;
+
+    @Option(
+            names = "--all",
+            description =
+                    "The whole store: all buckets, with expiry times, as JSON lines for 'logkv"
+                            + " apply', which detects a truncated file. Takes only --output.")
+    private boolean all;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            converter = FormatConverter.ToExport.class,
+            completionCandidates = FormatConverter.ToExport.class,
+            description =
+                    "${COMPLETION-CANDIDATES}. Default: jsonl if the name of the file ends with"
+                            + " .jsonl or .ndjson, otherwise csv.")
+    private @Nullable RecordFormat format;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE",
+            description =
+                    "File to write, or '-' for standard output. An existing file is replaced."
+                            + " Default: standard output.")
+    private @Nullable Path output;
+
+    @Option(
+            names = "--values",
+            description =
+                    "Only the values: JSON objects, one on each line, or as csv their columns."
+                            + " Default format here: jsonl, also for standard output.")
+    private boolean valuesOnly;
+
+    @Option(
+            names = "--absent",
+            paramLabel = "TEXT",
+            description =
+                    "csv: what to write for null, and for a column that a line does not have. With"
+                            + " '', empty fields get quotes. Default: \\N, which an import"
+                            + " understands; '' with --spreadsheet.")
+    private @Nullable String absent;
+
+    @Option(
+            names = "--spreadsheet",
+            description =
+                    "csv: for Excel and LibreOffice, not for an import. Text that they would turn"
+                            + " into a formula, a date or another number, such as =1+1, +49301234"
+                            + " or 007, is written as =\"007\", which they show as text.")
+    private boolean spreadsheet;
+
+    @Mixin private BucketArguments bucket;
+    @Mixin private RangeArguments keys;
+    @Mixin private HexArgument hex;
+
+    private long expiring;
+
+    @Override
+    public Integer call() throws IOException {
+        if (output != null && STANDARD_OUTPUT.contains(output.toString())) {
+            output = null;
+        }
+        checkOptions();
+        if (output != null && format == null) {
+            notices().misleadingName(output, fileFormat());
+        }
+        Range range = keys.range(hex.isSet());
+        try (Stores.Session session = store.openToRead();
+                Snapshot snapshot = session.db().snapshot()) {
+            if (all) {
+                AppliedChanges.checkComplete(session.db(), snapshot);
+                write(out -> writeStore(session.db(), snapshot, out));
+            } else {
+                AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
+                Bucket source = bucket.existing(session.db());
+                write(out -> writeBucket(snapshot, source, range, out));
+                if (!spec.commandLine().getParseResult().hasMatchedOption("--bucket")) {
+                    notices().otherBuckets(session.db());
+                }
+            }
+        }
+        return ExitCodes.OK;
+    }
+
+    private void checkOptions() {
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+            if (all
+                    && !OPTIONS_OF_ALL.contains(option.longestName())
+                    && !(option.longestName().equals("--format") && format == RecordFormat.JSONL)) {
+                throw CommandFailure.usage(
+                        "--all writes the whole store as JSON lines, and cannot be used with "
+                                + option.longestName());
+            }
+        }
+        if (spreadsheet && fileFormat() == RecordFormat.JSONL) {
+            throw CommandFailure.usage("--spreadsheet needs --format csv or tsv");
+        }
+    }
+
+    private void write(AtomicFile.Content content) throws IOException {
+        if (output == null) {
+            content.write(context.streams().out());
+        } else {
+            AtomicFile.write(output, content);
+        }
+    }
+
+    private void writeStore(LogKV db, Snapshot snapshot, OutputStream target) throws IOException {
+        try (var out = new BufferedOutputStream(target, 64 << 10);
+                var progress = progress("export")) {
+            BatchLineWriter lines = BatchLineWriter.splittingValues(out);
+            var entries = new AtomicLong();
+            SnapshotLines.write(
+                    db,
+                    snapshot,
+                    lines,
+                    /* isExport= */ true,
+                    () -> {
+                        progress.update(entries.incrementAndGet());
+                        context.streams().checkInterrupted();
+                    });
+            // Makes the result an independent store, which no later apply may replace.
+            lines.change(new Change.DropBucket(AppliedChanges.BUCKET));
+            lines.commit(snapshot.sequence(), snapshot.sequence(), false, db.storeId(), null);
+        }
+    }
+
+    private void writeBucket(Snapshot snapshot, Bucket source, Range range, OutputStream out)
+            throws IOException {
+        expiring = 0;
+        RecordWriter writer = writer(snapshot, source, range, out);
+        try (writer) {
+            visit(
+                    "export",
+                    snapshot,
+                    source,
+                    range,
+                    cursor -> {
+                        writer.write(cursor.key(), cursor.value());
+                        expiring += cursor.expiry() == null ? 0 : 1;
+                        return true;
+                    });
+        }
+        if (writer instanceof CsvRecordWriter csv) {
+            notices().cells(csv);
+        }
+        notices().expiryTimes(expiring);
+    }
+
+    private RecordWriter writer(Snapshot snapshot, Bucket source, Range range, OutputStream out)
+            throws IOException {
+        if (fileFormat() == RecordFormat.JSONL) {
+            return valuesOnly ? new JsonValueWriter(out) : new JsonlRecordWriter(out, hex.isSet());
+        }
+        CsvShape shape =
+                valuesOnly ? columns(snapshot, source, range) : shape(snapshot, source, range);
+        char separator = fileFormat() == RecordFormat.TSV ? '\t' : ',';
+        return new CsvRecordWriter(
+                out, shape, new CsvRecordWriter.Dialect(separator, absent, spreadsheet));
+    }
+
+    private RecordFormat fileFormat() {
+        if (all) {
+            return RecordFormat.JSONL;
+        }
+        if (format != null) {
+            return format;
+        }
+        return valuesOnly && (output == null ? !spreadsheet : output.toString().endsWith(".json"))
+                ? RecordFormat.JSONL
+                : RecordFormat.ofFile(output);
+    }
+
+    private CsvShape columns(Snapshot snapshot, Bucket source, Range range) throws IOException {
+        var columns = new ValueColumns();
+        visit(
+                "inspect",
+                snapshot,
+                source,
+                range,
+                cursor -> {
+                    try {
+                        columns.add(cursor.value());
+                        return true;
+                    } catch (IllegalArgumentException e) {
+                        throw CommandFailure.unusable(
+                                "the value of '%s' is no line of a table: %s; use --format jsonl"
+                                        .formatted(hex.show(cursor.key()), e.getMessage()));
+                    }
+                });
+        return columns.table();
+    }
+
+    private CsvShape shape(Snapshot snapshot, Bucket source, Range range) throws IOException {
+        if (hex.isSet()) {
+            return new CsvShape.Hex();
+        }
+        var finder = new CsvShapeFinder();
+        visit(
+                "inspect",
+                snapshot,
+                source,
+                range,
+                cursor -> finder.look(cursor.key(), cursor.value()));
+        CsvShape shape = finder.shape();
+        if (shape instanceof CsvShape.Table table) {
+            if (!spreadsheet) {
+                notices().keyToImportWith(table);
+            }
+        } else if (finder.hasColumns()) {
+            notices().keysAreNoColumns();
+        }
+        return shape;
+    }
+
+    private ExportNotices notices() {
+        return new ExportNotices(context.streams());
+    }
+
+    /** Does something with an entry; false ends the visit. */
+    private interface Visitor {
+        boolean visit(Cursor cursor) throws IOException;
+    }
+
+    private void visit(String label, Snapshot snapshot, Bucket source, Range range, Visitor visitor)
+            throws IOException {
+        try (Cursor cursor = snapshot.scan(source, range);
+                var progress = progress(label)) {
+            long entries = 0;
+            while (cursor.next() && visitor.visit(cursor)) {
+                progress.update(++entries);
+                context.streams().checkInterrupted();
+            }
+        }
+    }
+
+    /** Entries that go to the terminal show the progress themselves. */
+    private ProgressBar progress(String label) {
+        return output == null && context.streams().isOutTerminal()
+                ? ProgressBar.none()
+                : ProgressBar.on(context.streams(), label, ProgressBar.UNKNOWN, Humanize::count);
+    }
+}

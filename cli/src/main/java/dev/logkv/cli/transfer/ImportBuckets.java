@@ -1,0 +1,80 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.Bucket;
+import dev.logkv.LogKV;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.Excerpt;
+import dev.logkv.cli.record.RecordReader;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the bucket of each imported record: that of {@code --bucket}, else the one named like its
+ * database in the file, else the default bucket. Two databases are never merged. Not thread-safe.
+ */
+final class ImportBuckets {
+
+    private final LogKV db;
+    private final BucketArguments chosen;
+    private final boolean isBulk;
+    private final Set<String> named = new LinkedHashSet<>();
+    private @Nullable String database;
+    private Bucket current;
+
+    /** Creates the bucket of the first file's first records. */
+    ImportBuckets(LogKV db, BucketArguments chosen, boolean isBulk, RecordReader first) {
+        this.db = db;
+        this.chosen = chosen;
+        this.isBulk = isBulk;
+        database = first.bucket();
+        current = open();
+    }
+
+    private Bucket open() {
+        if (chosen.isGiven() || database == null) {
+            return chosen.create(db);
+        }
+        named.add(database);
+        return db.bucket(database);
+    }
+
+    Bucket current() {
+        return current;
+    }
+
+    /** Whether the current record comes from another database than the one before it. */
+    boolean changesAt(RecordReader records) {
+        return !Objects.equals(records.bucket(), database);
+    }
+
+    /**
+     * Moves on to the bucket of the current record.
+     *
+     * @throws BadRecordException if the import has only one bucket
+     */
+    void moveTo(RecordReader records) throws BadRecordException {
+        database = records.bucket();
+        if (chosen.isGiven() || isBulk) {
+            throw BadRecordException.finalAt(
+                    records.place(),
+                    "a second database%s; leave out %s to give each a bucket of its name, or import one at a time (mdb_dump -s NAME)"
+                            .formatted(
+                                    database == null ? "" : ", '" + Excerpt.of(database) + "'",
+                                    isBulk ? "--bulk and --bucket" : "--bucket"));
+        }
+        try {
+            current = open();
+        } catch (IllegalArgumentException e) {
+            throw BadRecordException.finalAt(records.place(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the buckets that were named by the files. */
+    List<String> named() {
+        return List.copyOf(named);
+    }
+}

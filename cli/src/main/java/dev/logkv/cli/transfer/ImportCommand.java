@@ -1,0 +1,269 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.command.InterruptReporter;
+import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.StoreArguments;
+import dev.logkv.cli.option.SyncArgument;
+import dev.logkv.cli.record.BadRecordException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Stores the records of a file. */
+@Command(
+        name = "import",
+        header = "Store the records of files.",
+        description = {
+            "Creates the store if it does not exist. You can repeat an import: a record replaces"
+                    + " the entry that has the same key.",
+            "",
+            "Tables (csv, tsv): a line names the columns. The key consists of the values of the --key"
+                    + " columns, joined by '/'. The value is the line as a JSON object. Keys are"
+                    + " sorted as text; --number-key and --time-key make numbers and times sort as"
+                    + " what they are.",
+            "JSON (jsonl, json): one object on each line, or the objects of an array, or objects of"
+                    + " several lines. The key consists of the values of the --key members. The value"
+                    + " is the object, on one line.",
+            "Other stores (ldb, mdb): the output of RocksDB's 'ldb dump --hex' or 'ldb scan --hex',"
+                    + " and of LMDB's mdb_dump. Without --bucket, a named LMDB database goes into the"
+                    + " bucket of its name. ldb-scan is ldb without the check for a complete dump.",
+            "elixir-log: the log of the teaching engine that LogKV grew from. Its entries are"
+                    + " timestamp_ms u64 | key_size u16 | value_size u32 | key | value, big-endian."
+                    + " An incomplete last entry is left out.",
+            "",
+            "Separator, encoding, gzip and format are seen from the file, and the summary says what is"
+                    + " not as usual. Where a file could be this or that, the import asks for an"
+                    + " option.",
+            "A file that 'logkv export' wrote needs --key only if export said so."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  logkv import data trades.csv -b trades --key symbol,timestamp_ms,trade_id",
+            "  logkv import data events.jsonl --key id --skip-bad",
+            "  logkv import data 2026-*.csv.gz --key city,day --time-key day",
+            "  logkv import data prices.txt --key id --separator ';' --encoding windows-1250",
+            "  logkv import data all.csv.gz --key id --bulk",
+            "  ldb --db=rocks dump --hex | logkv import data -",
+            "  logkv import data old.log --format elixir-log"
+        })
+public final class ImportCommand implements Callable<Integer> {
+
+    @ParentCommand private CommandContext context;
+    @Mixin private StoreArguments store;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description =
+                    "Files to read, or patterns like '*.csv', or '-' for standard input. Each table"
+                            + " has its own names of columns.")
+    private List<InputFile> files;
+
+    @Mixin private KeyArguments key;
+    @Mixin private ReadArguments read;
+
+    @Option(
+            names = "--skip-bad",
+            description = "Skip malformed records and count them. Default: stop at the first one.")
+    private boolean skipBad;
+
+    @Option(
+            names = "--on-duplicate",
+            paramLabel = "RULE",
+            description = {
+                "What to do with a record whose key is in the store already, or in an earlier record."
+                        + " Default: replace.",
+                "replace: it takes the place of the entry.",
+                "first: the entry stays, and the record is left out.",
+                "refuse: the import ends; everything before the record is stored.",
+                "number: the record gets a key of its own, with the separator and a number from 2 on"
+                        + " at its end. An import that is repeated stores its records again.",
+                "ordered: like number, but with ten digits, so that such records sort in the order of"
+                        + " the file."
+            })
+    private @Nullable OnDuplicate onDuplicate;
+
+    @Option(
+            names = "--bulk",
+            description =
+                    "Store all records at once in the end, or none. Faster for millions of records"
+                            + " that are sorted by key, slower for others. Each one replaces the entry with"
+                            + " the same key.")
+    private boolean bulk;
+
+    @Option(
+            names = "--ack",
+            description =
+                    "Print 'ack N' on standard output as soon as the first N records are stored.")
+    private boolean acknowledge;
+
+    @Mixin private BucketArguments bucket;
+    @Mixin private SyncArgument sync;
+    @Mixin private QuietArgument quiet;
+
+    @Override
+    public Integer call() throws IOException {
+        if (bulk && (acknowledge || duplicateRule() != OnDuplicate.REPLACE)) {
+            throw CommandFailure.usage(
+                    "--bulk stores everything in the end: leave out "
+                            + (acknowledge ? "--ack" : "--on-duplicate"));
+        }
+        var inputs = new ArrayList<InputFile>();
+        for (InputFile file : files) {
+            inputs.addAll(file.expand());
+        }
+        long total = 0;
+        for (InputFile input : inputs) {
+            long bytes = input.bytes();
+            total = bytes < 0 || total < 0 ? ProgressBar.UNKNOWN : total + bytes;
+        }
+        // The headers are read before the store is opened: a slip in --key creates no store.
+        for (InputFile input : inputs.subList(1, inputs.size())) {
+            if (input.isReadableAgain()) {
+                open(input).close();
+            }
+        }
+        try (ImportedFile first = open(inputs.getFirst());
+                Stores.Session session = store.open()) {
+            return run(first, inputs.subList(1, inputs.size()), session.db(), total);
+        }
+    }
+
+    private ImportedFile open(InputFile input) throws IOException {
+        return ImportedFile.open(
+                input, context.streams(), key.rule(), read.options(onDuplicate != null));
+    }
+
+    private OnDuplicate duplicateRule() {
+        return onDuplicate == null ? OnDuplicate.REPLACE : onDuplicate;
+    }
+
+    private int run(ImportedFile first, List<InputFile> others, LogKV db, long total) {
+        var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
+        var load = new BulkImport(buckets.current(), context.streams());
+        var importer =
+                new Importer(
+                        buckets,
+                        bulk ? load : batches(db, buckets),
+                        bulk
+                                ? null
+                                : waiting ->
+                                        new KeyGuard(
+                                                buckets.current(),
+                                                duplicateRule(),
+                                                key.rule().separator(),
+                                                waiting),
+                        skipBad,
+                        stored -> {
+                            acknowledge(stored);
+                            context.streams().checkInterrupted();
+                        });
+        var report = new ImportReport(context.streams(), importer, bulk);
+        int exitCode;
+        try (var end =
+                new InterruptReporter(
+                        context.streams(),
+                        () ->
+                                bulk
+                                        ? report.stored()
+                                        : "records stored: " + Humanize.count(importer.stored()))) {
+            Runnable work = () -> storeAll(importer, first, others, total, report);
+            exitCode = end.run(bulk ? () -> load.run(work) : work);
+        }
+        if (exitCode == ExitCodes.OK) {
+            report.end(quiet.isSet());
+        }
+        return exitCode;
+    }
+
+    private Importer.Target batches(LogKV db, ImportBuckets buckets) {
+        return (keys, values, expiries) ->
+                db.write(
+                        batch -> {
+                            for (int i = 0; i < keys.size(); i++) {
+                                Instant expiry = expiries.get(i);
+                                if (expiry == null) {
+                                    batch.put(buckets.current(), keys.get(i), values.get(i));
+                                } else {
+                                    batch.put(
+                                            buckets.current(), keys.get(i), values.get(i), expiry);
+                                }
+                            }
+                        },
+                        sync.durability());
+    }
+
+    private void storeAll(
+            Importer importer,
+            ImportedFile first,
+            List<InputFile> others,
+            long total,
+            ImportReport report) {
+        try (var progress = progress(total)) {
+            long done = store(importer, first, progress, 0, report);
+            for (InputFile other : others) {
+                try (ImportedFile next = open(other)) {
+                    done = store(importer, next, progress, done, report);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stores the records of a file, and returns how many bytes were read by then. */
+    private long store(
+            Importer importer,
+            ImportedFile file,
+            ProgressBar progress,
+            long done,
+            ImportReport report)
+            throws IOException {
+        try {
+            importer.run(
+                    file.content().records(),
+                    () -> {
+                        progress.update(done + file.input().bytes());
+                        context.streams().checkInterrupted();
+                    });
+        } catch (BadRecordException e) {
+            throw report.failure(file, e);
+        }
+        report.fileEnd(file);
+        return done + file.input().bytes();
+    }
+
+    /** Acknowledgements show the progress, too, and would be mixed up with it on a terminal. */
+    private ProgressBar progress(long total) {
+        return acknowledge
+                ? ProgressBar.none()
+                : ProgressBar.on(context.streams(), "import", total, Humanize::bytes);
+    }
+
+    private void acknowledge(long stored) {
+        if (acknowledge) {
+            context.streams().out().line("ack " + stored);
+            context.streams().out().flush();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.Excerpt;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Says what an import has stored, what it has not, and how it understood the files. */
+final class ImportReport {
+
+    private final Streams streams;
+    private final Importer importer;
+    private final boolean isBulk;
+    private final List<String> remarks = new ArrayList<>();
+    private final long started = System.nanoTime();
+
+    /**
+     * Begins with the import, whose time it takes.
+     *
+     * @param isBulk whether nothing is stored if anything is not
+     */
+    ImportReport(Streams streams, Importer importer, boolean isBulk) {
+        this.isBulk = isBulk;
+        this.streams = streams;
+        this.importer = importer;
+    }
+
+    /** Is told that all records of a file are stored or skipped. */
+    void fileEnd(ImportedFile file) {
+        List<String> seen = file.content().remarks();
+        if (!seen.isEmpty()) {
+            remarks.add("read " + file.name() + " as " + String.join(", ", seen));
+        }
+        file.content()
+                .key()
+                .remarks()
+                .forEach(remark -> remarks.add(file.name() + ": read " + remark));
+        saySkipped(file);
+        sayWarnings(file);
+    }
+
+    /** Returns how the import ends at a record that it does not skip. */
+    CommandFailure failure(ImportedFile file, BadRecordException problem) {
+        saySkipped(file);
+        sayWarnings(file);
+        sayDuplicates();
+        return CommandFailure.of(
+                problem,
+                "%s: %s; %s%s"
+                        .formatted(
+                                file.name(),
+                                problem.getMessage(),
+                                stored(),
+                                problem.advice().isEmpty() ? "" : "; " + problem.advice()));
+    }
+
+    /** Says what is stored when the import ends before its end. */
+    String stored() {
+        return isBulk
+                ? "nothing of the import is stored"
+                : "the %s records before it are stored"
+                        .formatted(Humanize.count(importer.stored()));
+    }
+
+    /**
+     * Says what was stored.
+     *
+     * @param isQuiet whether only that something was replaced or left out is said
+     */
+    void end(boolean isQuiet) {
+        if (!isQuiet) {
+            summary();
+        }
+        sayDuplicates();
+    }
+
+    private void summary() {
+        long nanos = System.nanoTime() - started;
+        long bytesPerSecond = Math.round(importer.storedBytes() * 1e9 / Math.max(1, nanos));
+        streams.out()
+                .line(
+                        "%s records, %s of keys and values, in %s (%s, %s/s)"
+                                .formatted(
+                                        Humanize.count(importer.stored()),
+                                        Humanize.bytes(importer.storedBytes()),
+                                        Humanize.time(nanos),
+                                        Humanize.rate(importer.stored(), nanos),
+                                        Humanize.bytes(bytesPerSecond)));
+        remarks.forEach(remark -> streams.out().line(KeyText.onOneLine(remark)));
+        List<String> buckets = importer.buckets().named();
+        if (!buckets.isEmpty()) {
+            streams.out().line(KeyText.onOneLine("buckets: " + Excerpt.list(buckets)));
+        }
+    }
+
+    private void saySkipped(ImportedFile file) {
+        if (importer.skipped() > 0) {
+            say(
+                    "%s: %s malformed records skipped, the first: %s"
+                            .formatted(
+                                    file.name(),
+                                    Humanize.count(importer.skipped()),
+                                    importer.firstProblem()));
+        }
+    }
+
+    private void sayWarnings(ImportedFile file) {
+        file.content().records().warnings().forEach(warning -> say(file.name() + ": " + warning));
+        file.content().key().warnings().forEach(warning -> say(file.name() + ": " + warning));
+    }
+
+    private void sayDuplicates() {
+        String duplicates = importer.duplicates();
+        if (duplicates != null) {
+            say(duplicates);
+        }
+    }
+
+    private void say(String message) {
+        streams.say(message);
+    }
+}

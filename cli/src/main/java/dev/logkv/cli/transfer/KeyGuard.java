@@ -1,0 +1,174 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.Bucket;
+import dev.logkv.Entry;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.Excerpt;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the records of an import whose keys are there already, and does with them what the user
+ * wants. For one thread, and one import.
+ */
+final class KeyGuard {
+
+    /** The width of {@link OnDuplicate#ORDERED} numbers. Part of stored keys: never change. */
+    private static final int ORDERED_DIGITS = 10;
+
+    private final OnDuplicate rule;
+    private final String separator;
+
+    /** The keys that the next batch has so far. */
+    private final List<byte[]> waiting;
+
+    private Bucket bucket;
+    private SeenKeys seen = new SeenKeys();
+
+    /** The numbers that come next, by the key that they are appended to. */
+    private final Map<String, Long> numbers = new HashMap<>();
+
+    private byte @Nullable [] leastStored;
+    private byte @Nullable [] greatestStored;
+    private long inImport;
+    private long inStore;
+    private boolean isOrderLost;
+
+    /**
+     * Begins an import.
+     *
+     * @param separator stands before a number at the end of a key
+     * @param waiting the keys that are not in the store yet; read at each call
+     */
+    KeyGuard(Bucket bucket, OnDuplicate rule, String separator, List<byte[]> waiting) {
+        this.bucket = bucket;
+        this.rule = rule;
+        this.separator = separator;
+        this.waiting = waiting;
+        readBounds();
+    }
+
+    /** Continues in another bucket. No key may be waiting. */
+    void moveTo(Bucket next) {
+        bucket = next;
+        seen = new SeenKeys();
+        numbers.clear();
+        readBounds();
+    }
+
+    private void readBounds() {
+        Entry first = bucket.first();
+        Entry last = first == null ? null : bucket.last();
+        leastStored = first == null ? null : first.key();
+        greatestStored = last == null ? null : last.key();
+    }
+
+    /**
+     * Returns the key to store a record under, or null to leave it out.
+     *
+     * @throws BadRecordException if the import ends here
+     */
+    byte @Nullable [] admit(Supplier<String> place, byte[] key) throws BadRecordException {
+        if (!isTaken(key)) {
+            return key;
+        }
+        return switch (rule) {
+            case REPLACE -> key;
+            case FIRST -> null;
+            case NUMBER, ORDERED -> numbered(key);
+            case REFUSE ->
+                    throw BadRecordException.finalAt(
+                            place.get(),
+                            "the key '%s' is there already"
+                                    .formatted(Excerpt.of(KeyText.show(key, false))));
+        };
+    }
+
+    private boolean isTaken(byte[] key) {
+        boolean maybeInImport = seen.add(key);
+        if (maybeInImport && isWaiting(key)) {
+            inImport++;
+            return true;
+        }
+        if (!maybeInImport && !maybeWasStored(key)) {
+            return false;
+        }
+        boolean isStored = bucket.read(key, _ -> true) != null;
+        if (isStored && maybeInImport) {
+            inImport++;
+        } else if (isStored) {
+            inStore++;
+        }
+        return isStored;
+    }
+
+    private boolean isWaiting(byte[] key) {
+        for (int i = waiting.size() - 1; i >= 0; i--) {
+            if (Arrays.equals(waiting.get(i), key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean maybeWasStored(byte[] key) {
+        return leastStored != null
+                && greatestStored != null
+                && Arrays.compareUnsigned(key, leastStored) >= 0
+                && Arrays.compareUnsigned(key, greatestStored) <= 0;
+    }
+
+    private byte[] numbered(byte[] key) {
+        String text = new String(key, StandardCharsets.ISO_8859_1);
+        byte[] end = separator.getBytes(StandardCharsets.UTF_8);
+        long inImportBefore = inImport;
+        long inStoreBefore = inStore;
+        byte[] next;
+        long number = numbers.getOrDefault(text, 2L);
+        do {
+            byte[] digits = digits(number++).getBytes(StandardCharsets.US_ASCII);
+            next = Arrays.copyOf(key, key.length + end.length + digits.length);
+            System.arraycopy(end, 0, next, key.length, end.length);
+            System.arraycopy(digits, 0, next, key.length + end.length, digits.length);
+        } while (isTaken(next));
+        numbers.put(text, number);
+        isOrderLost |= rule == OnDuplicate.NUMBER && number > 10;
+        inImport = inImportBefore;
+        inStore = inStoreBefore;
+        return next;
+    }
+
+    private String digits(long number) {
+        String digits = Long.toString(number);
+        int zeros = rule == OnDuplicate.ORDERED ? ORDERED_DIGITS - digits.length() : 0;
+        return "0".repeat(Math.max(0, zeros)) + digits;
+    }
+
+    /** Says what happened to records whose keys were there, or returns null if there were none. */
+    @Nullable String report() {
+        long count = inImport + inStore;
+        if (count == 0 || rule == OnDuplicate.REFUSE) { // the failure says it
+            return null;
+        }
+        String what =
+                switch (rule) {
+                    case REPLACE -> "records replaced others with the same key";
+                    case FIRST -> "records left out, because their key was there already";
+                    default -> "records got a number at the end of their key, which was there";
+                };
+        String stored =
+                inStore == 0 ? "" : ", %s of them from before".formatted(Humanize.count(inStore));
+        String advice =
+                isOrderLost
+                        ? "10 sorts before 2, so they are not in the order of the file; --on-duplicate ordered keeps it"
+                        : "see --on-duplicate";
+        return "%s %s%s; %s".formatted(Humanize.count(count), what, stored, advice);
+    }
+}

@@ -1,0 +1,154 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.option.DurationConverter;
+import dev.logkv.cli.record.ReadOptions;
+import dev.logkv.cli.record.ReadOptions.Quotes;
+import dev.logkv.cli.record.RecordFormat;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** What the user says of the files to import, where it cannot be seen from them. */
+final class ReadArguments {
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            converter = FormatConverter.ToImport.class,
+            completionCandidates = FormatConverter.ToImport.class,
+            description =
+                    "${COMPLETION-CANDIDATES}. Default: what the file looks like; elixir-log must be"
+                            + " said.")
+    private @Nullable RecordFormat format;
+
+    @Option(
+            names = "--separator",
+            paramLabel = "CHAR",
+            converter = SeparatorConverter.class,
+            description =
+                    "What separates the fields of a table: one character, or 'tab'. Default: the"
+                            + " comma, semicolon, tab or bar that separates the names of the columns.")
+    private @Nullable Character separator;
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            converter = EncodingConverter.class,
+            description =
+                    "Encoding of the text, such as windows-1252. Default: UTF-8 or UTF-16, or what the"
+                            + " file leaves no doubt about.")
+    private @Nullable Charset encoding;
+
+    @Option(
+            names = "--no-header",
+            description =
+                    "The first line of a table is data. The columns are called 1, 2, 3 and so on.")
+    private boolean hasNoHeader;
+
+    @Option(
+            names = "--skip-lines",
+            paramLabel = "N",
+            description =
+                    "Lines to pass over before a table begins. Default: titles above the names of the"
+                            + " columns.")
+    private int linesToSkip;
+
+    @Option(
+            names = "--quotes",
+            description =
+                    "Quotes enclose fields, as in CSV. Default: the same, but a table with tabs or"
+                            + " bars gets a warning or is refused where a quote could be text.")
+    private boolean hasQuotes;
+
+    @Option(
+            names = "--no-quotes",
+            description = "Quotes are ordinary characters, as in many files with tabs.")
+    private boolean hasNoQuotes;
+
+    @Option(
+            names = "--ldb-ttl",
+            paramLabel = "TIME",
+            converter = TtlConverter.class,
+            description =
+                    "The dump is of a RocksDB TtlDB, made without ldb's --ttl. Removes the write"
+                            + " time from each value. The entry expires this long after it, such as"
+                            + " 7d, or never with 'none'.")
+    private @Nullable Duration ldbTtl;
+
+    /** Reads the TTL of a RocksDB database, which is an int of seconds; zero is unlimited. */
+    static final class TtlConverter implements ITypeConverter<Duration> {
+
+        @Override
+        public Duration convert(String text) {
+            if (text.equalsIgnoreCase("none") || text.equals("0")) {
+                return Duration.ZERO;
+            }
+            Duration ttl = new DurationConverter().convert(text);
+            if (ttl.toSeconds() > Integer.MAX_VALUE) {
+                throw new TypeConversionException(
+                        "'" + text + "' is longer than any TTL of RocksDB; use 'none'");
+            }
+            return ttl;
+        }
+    }
+
+    /** Reads the name of an encoding. */
+    static final class EncodingConverter implements ITypeConverter<Charset> {
+
+        @Override
+        public Charset convert(String text) {
+            try {
+                return Charset.forName(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(
+                        "'" + text + "' is no encoding; use a name like UTF-8 or windows-1252");
+            }
+        }
+    }
+
+    /** Reads a character, or the name of one that a shell does not like. */
+    static final class SeparatorConverter implements ITypeConverter<Character> {
+
+        @Override
+        public Character convert(String text) {
+            if (text.toLowerCase(Locale.ROOT).equals("tab") || text.equals("\\t")) {
+                return '\t';
+            }
+            if (text.length() != 1 || "\"\r\n".contains(text) || text.charAt(0) >= 0x80) {
+                throw new TypeConversionException(
+                        "'" + text + "' is not one character of ASCII that can separate fields");
+            }
+            return text.charAt(0);
+        }
+    }
+
+    /**
+     * Returns what was said.
+     *
+     * @param hasDuplicateRule whether --on-duplicate was given
+     * @throws CommandFailure if it makes no sense
+     */
+    ReadOptions options(boolean hasDuplicateRule) {
+        if (linesToSkip < 0) {
+            throw CommandFailure.usage("--skip-lines is negative");
+        }
+        if (hasQuotes && hasNoQuotes) {
+            throw CommandFailure.usage("use either --quotes or --no-quotes");
+        }
+        Quotes quotes = hasQuotes ? Quotes.ENCLOSE : hasNoQuotes ? Quotes.TEXT : Quotes.UNKNOWN;
+        return new ReadOptions(
+                format,
+                encoding,
+                separator,
+                !hasNoHeader,
+                linesToSkip,
+                quotes,
+                hasDuplicateRule,
+                ldbTtl);
+    }
+}

@@ -1,0 +1,115 @@
+package dev.logkv.cli.transfer;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * Remembers keys by a hash of 32 bits each, so that the store has to be asked for few of them only.
+ * It may take a new key for an old one, but never an old one for a new one. For one thread.
+ *
+ * <p>Many files are in the order of their keys. As long as that is so, a key is new if it is
+ * greater than the last one, and the hashes are only listed.
+ */
+final class SeenKeys {
+
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long FACTOR = 0x9e37_79b9_7f4a_7c15L;
+
+    private final int slotsMax;
+
+    /** A list as long as the keys are in order, then a table of twice the size with free slots. */
+    private int[] slots = new int[1 << 10];
+
+    private int used;
+    private boolean isInOrder = true;
+    private byte[] last = {};
+
+    SeenKeys() {
+        this(Integer.highestOneBit((int) Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 32)));
+    }
+
+    /**
+     * Limits the memory.
+     *
+     * @param slotsMax a power of two; when half of them are taken, every further key counts as old
+     */
+    SeenKeys(int slotsMax) {
+        this.slotsMax = slotsMax;
+    }
+
+    /** Adds a key, and returns false only if it is new. */
+    boolean add(byte[] key) {
+        if (used >= slots.length / 2) {
+            if (slots.length >= slotsMax) {
+                return true;
+            }
+            grow();
+        }
+        if (isInOrder && (used == 0 || Arrays.compareUnsigned(key, last) > 0)) {
+            slots[used++] = hash(key);
+            last = key;
+            return false;
+        }
+        if (isInOrder) {
+            isInOrder = false;
+            fill(slots.length);
+        }
+        return !insert(hash(key));
+    }
+
+    private boolean insert(int hash) {
+        int slot = hash & (slots.length - 1);
+        while (slots[slot] != 0) {
+            if (slots[slot] == hash) {
+                return false;
+            }
+            slot = (slot + 1) & (slots.length - 1);
+        }
+        slots[slot] = hash;
+        used++;
+        return true;
+    }
+
+    private void grow() {
+        if (isInOrder) {
+            slots = Arrays.copyOf(slots, slots.length * 2);
+        } else {
+            fill(slots.length * 2);
+        }
+    }
+
+    /** Makes a new table of the hashes that there are. */
+    private void fill(int size) {
+        int[] old = slots;
+        slots = new int[size];
+        used = 0;
+        for (int hash : old) {
+            if (hash != 0) {
+                insert(hash);
+            }
+        }
+    }
+
+    /** Never 0, which marks a free slot. */
+    private static int hash(byte[] key) {
+        long hash = key.length;
+        int i = 0;
+        for (; i <= key.length - Long.BYTES; i += Long.BYTES) {
+            hash = mix(hash ^ (long) LONG.get(key, i));
+        }
+        long rest = 0;
+        for (; i < key.length; i++) {
+            rest = (rest << Byte.SIZE) | (key[i] & 0xff);
+        }
+        int folded = (int) mix(hash ^ rest);
+        return folded == 0 ? 1 : folded;
+    }
+
+    private static long mix(long bits) {
+        long product = bits * FACTOR;
+        return product ^ (product >>> 32);
+    }
+}

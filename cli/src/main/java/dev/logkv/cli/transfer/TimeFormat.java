@@ -1,0 +1,158 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.cli.record.Excerpt;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** How a column writes its times: as a count since 1970, or by a pattern. */
+sealed interface TimeFormat {
+
+    /**
+     * Reads a time.
+     *
+     * @throws IllegalArgumentException if it does not have this format
+     */
+    Instant parse(String text);
+
+    /** A decimal count since 1970. Each unit is a thousandth of the one before. */
+    enum Epoch implements TimeFormat {
+        SECONDS,
+        MILLISECONDS,
+        MICROSECONDS,
+        NANOSECONDS;
+
+        private static final Pattern NUMBER =
+                Pattern.compile("-?\\d{1,21}([.,]\\d{1,30}([eE]\\+?\\d{1,2})?)?");
+
+        /**
+         * Returns the exact number, or null if the text is none. Neither is one whose last digits a
+         * spreadsheet has replaced with an exponent.
+         */
+        static @Nullable BigDecimal number(String text) {
+            if (!NUMBER.matcher(text).matches()) {
+                return null;
+            }
+            var number = new BigDecimal(text.replace(',', '.'));
+            return number.scale() < 0 ? null : number;
+        }
+
+        @Override
+        public Instant parse(String text) {
+            BigDecimal count = number(text);
+            // A comma before groups of three digits may separate thousands.
+            if (count == null || (text.indexOf(',') >= 0 && text.indexOf(',') < 5)) {
+                throw refusal(text, "is not a number of " + this + " since 1970");
+            }
+            BigDecimal[] parts =
+                    count.movePointLeft(3 * exponent()).divideAndRemainder(BigDecimal.ONE);
+            try {
+                return Instant.ofEpochSecond(
+                        parts[0].longValueExact(), parts[1].movePointRight(9).longValueExact());
+            } catch (ArithmeticException | DateTimeException e) {
+                throw refusal(text, "in " + this + " is out of range, or finer than a nanosecond");
+            }
+        }
+
+        private int exponent() {
+            return switch (this) {
+                case SECONDS -> 0;
+                case MILLISECONDS -> 1;
+                case MICROSECONDS -> 2;
+                case NANOSECONDS -> 3;
+            };
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A date with an optional time and zone, which default to midnight and UTC. */
+    record Patterned(String pattern, DateTimeFormatter formatter) implements TimeFormat {
+
+        @Override
+        public Instant parse(String text) {
+            try {
+                TemporalAccessor parsed = formatter.parse(text);
+                if (parsed.isSupported(ChronoField.INSTANT_SECONDS)) {
+                    return Instant.from(parsed);
+                }
+                LocalTime time = parsed.query(TemporalQueries.localTime());
+                ZoneId zone = parsed.query(TemporalQueries.zone());
+                return ZonedDateTime.of(
+                                LocalDate.from(parsed),
+                                time == null ? LocalTime.MIDNIGHT : time,
+                                zone == null ? ZoneOffset.UTC : zone)
+                        .toInstant();
+            } catch (DateTimeException e) {
+                throw refusal(text, "is not a time of the form " + pattern);
+            }
+        }
+    }
+
+    private static IllegalArgumentException refusal(String text, String problem) {
+        return new IllegalArgumentException("'" + Excerpt.of(text) + "' " + problem);
+    }
+
+    /** Reads the argument of {@code --time-format}. */
+    final class Converter implements ITypeConverter<TimeFormat> {
+
+        /** Its fields all differ, and it is in the afternoon. */
+        private static final Instant SAMPLE = Instant.parse("2026-11-23T15:47:38.123456789Z");
+
+        @Override
+        public TimeFormat convert(String text) {
+            for (Epoch unit : Epoch.values()) {
+                if (unit.toString().equalsIgnoreCase(text)) {
+                    return unit;
+                }
+            }
+            Patterned format = patterned(text);
+            if (format == null) {
+                throw new TypeConversionException(
+                        "'%s' is not seconds, milliseconds, microseconds, nanoseconds or the pattern"
+                                        .formatted(text)
+                                + " of a complete date, such as yyyyMMddHH or 'dd.MM.yyyy HH:mm:ss';"
+                                + " letter case matters");
+            }
+            return format;
+        }
+
+        /** Returns null for a pattern that loses fields, as hh does without AM or PM. */
+        private static @Nullable Patterned patterned(String pattern) {
+            try {
+                DateTimeFormatter formatter =
+                        new DateTimeFormatterBuilder()
+                                .parseCaseInsensitive()
+                                .appendPattern(pattern)
+                                .parseDefaulting(ChronoField.ERA, 1)
+                                .toFormatter(Locale.US)
+                                .withResolverStyle(ResolverStyle.STRICT);
+                var format = new Patterned(pattern, formatter);
+                DateTimeFormatter printer = formatter.withZone(ZoneId.of("UTC"));
+                String sample = printer.format(SAMPLE);
+                return printer.format(format.parse(sample)).equals(sample) ? format : null;
+            } catch (IllegalArgumentException | DateTimeException e) {
+                return null;
+            }
+        }
+    }
+}

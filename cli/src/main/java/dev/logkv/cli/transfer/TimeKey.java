@@ -1,0 +1,166 @@
+package dev.logkv.cli.transfer;
+
+import dev.logkv.cli.option.TimeConverter;
+import dev.logkv.cli.record.Excerpt;
+import dev.logkv.cli.record.KeyRule;
+import dev.logkv.cli.transfer.TimeFormat.Epoch;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Writes the times of one column in UTC with nine decimals, so that they sort in time order.
+ *
+ * <p>Without a format, a time is an ISO 8601 date or a count since 1970 whose number of digits
+ * gives the unit. A count that is also a date, such as 2024010122, is accepted only after the
+ * column has had one that is not. Other forms of dates match too many counts to refuse them, so
+ * they get a warning if the whole column fits one. Not thread-safe.
+ */
+final class TimeKey implements KeyRule.Form {
+
+    private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-.{0,100}", Pattern.DOTALL);
+    private static final Pattern COMPACT_DATE =
+            Pattern.compile(
+                    "(19|20)\\d\\d(0[1-9]|1[0-2])(0[1-9]|[12]\\d|3[01])(([01]\\d|2[0-4])\\d{0,13})?([.,]\\d+)?");
+    private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSSSSSSSS";
+
+    private static final String DAY = "(0[1-9]|[12]\\d|3[01])";
+    private static final String MONTH = "(0[1-9]|1[0-2])";
+    private static final String HOUR = "([01]\\d|2[0-3])";
+
+    /** Patterns of ten digits, the length of a count of seconds. */
+    private static final List<Lookalike> LOOKALIKES =
+            Stream.of("yyMMddHHmm", "ddMMyyyyHH", "MMddyyyyHH", "ddMMyyHHmm", "MMddyyHHmm")
+                    .map(Lookalike::of)
+                    .toList();
+
+    private record Lookalike(String pattern, Pattern digits) {
+
+        static Lookalike of(String pattern) {
+            String regex =
+                    pattern.replace("dd", DAY)
+                            .replace("MM", MONTH)
+                            .replace("yyyy", "(19|20)yy")
+                            .replace("yy", "\\d\\d")
+                            .replace("HH", HOUR)
+                            .replace("mm", "[0-5]\\d");
+            return new Lookalike(pattern, Pattern.compile(regex));
+        }
+    }
+
+    /** By the digits before the point, which these counts have from 2001 to 2286. */
+    private static final Map<Integer, Epoch> UNITS =
+            Map.of(
+                    10, Epoch.SECONDS,
+                    13, Epoch.MILLISECONDS,
+                    16, Epoch.MICROSECONDS,
+                    19, Epoch.NANOSECONDS);
+
+    private static final DateTimeFormatter KEY =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.nnnnnnnnn'Z'")
+                    .withZone(ZoneOffset.UTC);
+
+    private final @Nullable TimeFormat format;
+
+    /** The patterns that all counts so far fit. */
+    private final List<Lookalike> lookalikes = new ArrayList<>(LOOKALIKES);
+
+    /** How the first count was read, or null if there has been none. */
+    private @Nullable String remark;
+
+    /** Takes the format that the user has given, or null to detect it. */
+    TimeKey(@Nullable TimeFormat format) {
+        this.format = format;
+    }
+
+    @Override
+    public String apply(String value) {
+        String text = value.strip();
+        String key = KEY.format(format == null ? detect(text) : format.parse(text));
+        if (!Character.isDigit(key.charAt(0))) {
+            throw new IllegalArgumentException(
+                    "'%s' is outside the years 0 to 9999".formatted(Excerpt.of(text)));
+        }
+        return key;
+    }
+
+    private Instant detect(String text) {
+        if (ISO_DATE.matcher(text).matches()) {
+            try {
+                return new TimeConverter().convert(text);
+            } catch (TypeConversionException e) {
+                throw new IllegalArgumentException(e.getMessage() + ", or --time-format", e);
+            }
+        }
+        Epoch unit = unitOf(text);
+        if (unit == null) {
+            throw new IllegalArgumentException(unknown(text));
+        }
+        Instant time = unit.parse(text);
+        if (remark == null) {
+            if (COMPACT_DATE.matcher(text).matches()) {
+                throw new KeyRule.AmbiguousValue(
+                        "'%s' could be a date, or %s since 1970 (%s); use --time-format %s or --time-format %s"
+                                .formatted(text, unit, time, compactPattern(text), unit));
+            }
+            remark = "%s since 1970 (%s is %s)".formatted(unit, text, time);
+        }
+        lookalikes.removeIf(lookalike -> !lookalike.digits().matcher(text).matches());
+        return time;
+    }
+
+    /** Zeros in front count as digits, unless the number then has no unit. */
+    private static @Nullable Epoch unitOf(String text) {
+        BigDecimal count = Epoch.number(text);
+        if (count == null || text.startsWith("-")) {
+            return null;
+        }
+        Epoch written = UNITS.get(leadingDigits(text));
+        boolean hasExponent = text.indexOf('e') >= 0 || text.indexOf('E') >= 0;
+        return written == null || hasExponent
+                ? UNITS.get(count.precision() - count.scale())
+                : written;
+    }
+
+    private static int leadingDigits(String text) {
+        return (int) text.chars().takeWhile(Character::isDigit).count();
+    }
+
+    private static String unknown(String text) {
+        return "'%s' is no time that can be told for certain; use 2026-03-01T14:30:00Z, or "
+                        .formatted(Excerpt.of(text))
+                + (COMPACT_DATE.matcher(text).matches()
+                        ? "--time-format " + compactPattern(text) + " if it is a date"
+                        : "--time-format with a unit such as seconds or a pattern such as dd/MM/yyyy");
+    }
+
+    private static String compactPattern(String text) {
+        return COMPACT_PATTERN.substring(0, leadingDigits(text));
+    }
+
+    @Override
+    public @Nullable String remark() {
+        return remark;
+    }
+
+    @Override
+    public @Nullable String warning() {
+        return remark == null || lookalikes.isEmpty()
+                ? null
+                : "was read as %s, but every value could also be a date; choose with --time-format seconds or %s"
+                        .formatted(
+                                remark,
+                                lookalikes.stream()
+                                        .map(lookalike -> "--time-format " + lookalike.pattern())
+                                        .collect(Collectors.joining(" or ")));
+    }
+}

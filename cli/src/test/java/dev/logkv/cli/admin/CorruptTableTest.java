@@ -1,0 +1,67 @@
+package dev.logkv.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.LogKV;
+import dev.logkv.cli.Cli;
+import dev.logkv.cli.command.ExitCodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CorruptTableTest {
+
+    @TempDir Path store;
+    @TempDir Path backups;
+
+    @Test
+    void delete_rangeThatStatsPrint_makesVerifyAndBackupSucceed() throws IOException {
+        try (LogKV db = LogKV.open(store)) {
+            for (int i = 1_000; i < 2_000; i++) {
+                db.bucket("cache").put(("k" + i).getBytes(UTF_8), new byte[100]);
+            }
+            db.compact();
+            db.bucket("cache").put("k1000".getBytes(UTF_8), new byte[1]);
+        }
+        String file = corruptTable();
+
+        Cli.Result compacted = Cli.run("compact", store);
+        assertThat(compacted.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+        assertThat(compacted.err()).contains(file);
+        assertThat(Cli.run("backup", store, backups).exitCode()).isEqualTo(ExitCodes.DAMAGE);
+        assertThat(Cli.run("stats", store, "--json").out())
+                .contains(file, "\"bucket\":\"cache\",\"fromHex\":\"6b31");
+        String command =
+                Cli.run("stats", store)
+                        .out()
+                        .lines()
+                        .filter(line -> line.contains("logkv delete"))
+                        .findFirst()
+                        .orElseThrow();
+        Object[] arguments =
+                Stream.of(command.strip().replace("'", "").split(" "))
+                        .skip(1)
+                        .map(word -> word.equals("DIR") ? store.toString() : word)
+                        .toArray();
+
+        assertThat(Cli.run(arguments).exitCode()).isZero();
+        assertThat(Cli.run("compact", store).exitCode()).isZero();
+        assertThat(Cli.run("verify", store).exitCode()).isZero();
+        assertThat(Cli.run("backup", store, backups).exitCode()).isZero();
+        assertThat(Cli.run("get", store, "k1999", "--bucket", "cache").exitCode()).isZero();
+    }
+
+    private String corruptTable() throws IOException {
+        try (var tables = Files.newDirectoryStream(store, "*.table")) {
+            Path table = tables.iterator().next();
+            byte[] bytes = Files.readAllBytes(table);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(table, bytes);
+            return table.getFileName().toString();
+        }
+    }
+}

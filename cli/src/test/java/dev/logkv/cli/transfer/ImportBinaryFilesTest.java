@@ -1,0 +1,95 @@
+package dev.logkv.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cli.Cli;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A file that is not text is refused as what it is. */
+class ImportBinaryFilesTest {
+
+    private final Imports imports;
+
+    ImportBinaryFilesTest(@TempDir Path temp) {
+        imports = new Imports(temp);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 5041523115, Parquet",
+        "0, 53514c69746520666f726d6174203300, SQLite",
+        "0, 4f524311, ORC",
+        "0, 4f626a01, Avro",
+        "0, 28b52ffd, zstd",
+        "0, 425a6835314159265359, bzip2",
+        "0, d0cf11e0, xls",
+        "16, dec0efbe, mdb_dump",
+        "257, 7573746172, tar archive",
+        "992, f7cff485b741e288, SST",
+        "0, 99, binary data"
+    })
+    void binaryFile_isNamed(int offset, String signature, String name) {
+        byte[] content = noise();
+        byte[] magic = HexFormat.of().parseHex(signature);
+        System.arraycopy(magic, 0, content, offset, magic.length);
+
+        assertRefused(content, name);
+    }
+
+    @Test
+    void tarInsideGzip_isNamed() throws IOException {
+        var zipped = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(zipped)) {
+            gzip.write(Arrays.copyOf("t.csv".getBytes(StandardCharsets.US_ASCII), 257));
+            gzip.write("ustar\0id\n1\n".getBytes(StandardCharsets.US_ASCII));
+        }
+
+        assertRefused(zipped.toByteArray(), "tar archive");
+    }
+
+    @Test
+    void binaryFileThatIsValidUtf8_isNamed() {
+        assertRefused(new byte[] {0, 0, 0, 1, 'i', 'd', 0, 0, 2, '\n', 0, 0}, "binary data");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ORCID", "PAR1", "BZh", "REDIS0"})
+    void headerThatBeginsLikeASignature_isRead(String name) {
+        imports.run(name + ",id\nx\013y,1\n", "--key", "id");
+
+        assertThat(imports.scan("--keys")).containsExactly("1");
+    }
+
+    @Test
+    void utf32_isText() {
+        imports.run("\ufeffid,n\n1,\u00e9\n".getBytes(StandardCharsets.UTF_32LE), "--key", "id");
+
+        assertThat(imports.scan()).containsExactly("1 {'id':'1','n':'\u00e9'}");
+    }
+
+    private static byte[] noise() {
+        byte[] content = new byte[1_000];
+        new Random(1).nextBytes(content);
+        return content;
+    }
+
+    private void assertRefused(byte[] content, String name) {
+        Cli.Result result = imports.run(content, "--key", "id");
+
+        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.err()).contains(name).doesNotContain("--encoding", "--skip-bad");
+        assertThat(imports.store()).doesNotExist();
+    }
+}
