@@ -20,8 +20,10 @@ final class BucketOrder {
     private static final int OBJECT_BYTES = 160;
 
     /**
-     * @param end the tree has the bucket's entries before this number
-     * @param nextSpan index in {@link #bounds} of the first span that may have later ones
+     * The sorted part of the bucket.
+     *
+     * @param end the tree contains the bucket's entries before this entry number
+     * @param nextSpan the index in {@link #bounds} of the first span that may have later entries
      */
     private record Tree(@Nullable KeyNode root, int end, int nextSpan) {}
 
@@ -46,7 +48,7 @@ final class BucketOrder {
         bytes.addAndGet(OBJECT_BYTES);
     }
 
-    /** Starts a span at an entry number, or ends the open one before it. For the writer. */
+    /** Starts a span at an entry number, or ends the open span before it. Writer only. */
     void addBound(int number) {
         int count = boundCount.getPlain();
         if (count == bounds.length) {

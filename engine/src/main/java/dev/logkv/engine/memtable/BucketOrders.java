@@ -25,7 +25,7 @@ final class BucketOrders {
 
     private @Nullable BucketOrder open;
 
-    /** Assigns the entries from a number on to a bucket. For the writer. */
+    /** Assigns the entries starting at an entry number to a bucket. Writer only. */
     void switchTo(int bucket, int number) {
         BucketOrder next = null;
         if (bucket != NO_BUCKET) {

@@ -7,40 +7,42 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * Sorts entries of a memtable by bucket, key, and the versions of a key newest first.
+ * Sorts the entries of a memtable in internal order: by bucket, then by key, then newest first.
  *
- * <p><b>How.</b> A radix sort from the most significant byte, on windows: eight bytes of each key
- * at one depth as a number, loaded from the log once and moved along with the entry numbers, in
- * place. Bytes that are the same in all windows of a group are skipped. Small groups are finished
- * by insertion. The bucket is the first window of all, where there is more than one.
+ * <p><b>Algorithm.</b> An in-place MSD radix sort on <i>windows</i>. A window is eight bytes of a
+ * key at some depth, loaded from the log once as a number and moved along with the entry number.
+ * Bytes that are equal in all windows of a group are skipped. Small groups are finished by
+ * insertion sort. If there are several buckets, the bucket id is the first window.
  *
- * <p>A larger group whose windows are all equal is split by a pivot, a key from its middle: the
- * others share a beginning of some length with it, and then are less, greater or at their end. Keys
- * that are less come first, those with the shorter common beginning before those with a longer one;
- * then the keys equal to the pivot, all of one length; then the greater ones, the other way round.
- * That makes a number too, and is sorted like any window. Keys with one such number have that
- * beginning in common, and wait on a stack to be sorted from its end on.
+ * <p>A larger group whose windows are all equal is partitioned around a pivot, the key in its
+ * middle. Each key gets a number, its <i>split</i>, from the length of its common prefix with the
+ * pivot and from how it compares. Smaller keys come first, by ascending prefix length; then the
+ * keys equal to the pivot; then greater keys, by descending prefix length. Splits are sorted like
+ * windows. Keys with the same split share that prefix, and are pushed on a stack to be sorted from
+ * its end.
  *
- * <p><b>Bounds.</b> What is common is read once and then skipped, so neither many versions of one
- * key nor long common beginnings, nor keys that are beginnings of each other, cost much more than
- * reading them. The recursion is at most eleven deep, one level for each byte that is sorted by.
- * Memory while sorting: 12 bytes an entry, of which 4 are the result.
+ * <p><b>Cost.</b> A common prefix is read once and then skipped. So many versions of one key, long
+ * common prefixes, and keys that are prefixes of each other cost little more than reading them. The
+ * recursion is at most eleven deep, one level per sorted byte. Sorting takes 12 bytes per entry, of
+ * which 4 are the result.
  */
 final class EntrySorter {
 
-    /** Groups of so many entries or fewer are sorted by insertion. */
+    /** Groups of at most this many entries use insertion sort. */
     private static final int SMALL_GROUP = 32;
 
     /** This many entries or fewer are sorted without windows, which take longer to set up. */
     private static final int FEW = 4;
 
-    /** The depth of the window that holds the bucket; the key's first is eight later, at 0. */
+    /** The depth of the window that holds the bucket id. The key's first window is at depth 0. */
     private static final int BUCKET_DEPTH = -Long.BYTES;
 
     /** The split of a key that equals the pivot; keys are shorter than 2^16. */
     private static final long SPLIT_EQUAL = 1 << 16;
 
-    /** Less the common bytes: the split of a key greater than the pivot. */
+    /**
+     * The split of a key greater than the pivot is this minus the length of their common prefix.
+     */
     private static final long SPLIT_END = 2 * SPLIT_EQUAL;
 
     private static final int BYTE_VALUES = 256;
@@ -50,7 +52,10 @@ final class EntrySorter {
     private final int[] numbers;
     private final long[] windows;
 
-    /** Where the parts of a partitioned group end, for each byte of a window and of a split. */
+    /**
+     * The end offsets of the parts of a partitioned group, for each byte of a window and of a
+     * split.
+     */
     private final int[][] ends = new int[2 * Long.BYTES][];
 
     /** Empty if the entries are too few to be partitioned. */
@@ -110,8 +115,8 @@ final class EntrySorter {
     }
 
     private void sort() {
-        // Most often there is one bucket, whose window all have in common: not to load that saves
-        // a pass over the log.
+        // Usually all entries are in one bucket. Starting with the key's first window then saves a
+        // pass over the log.
         long first = loadWindows(0, numbers.length, 0);
         if (bucketsDiffer) {
             push(0, numbers.length, BUCKET_DEPTH);
@@ -165,9 +170,9 @@ final class EntrySorter {
     }
 
     /**
-     * Sorts a group whose windows are equal in the bytes before one.
+     * Sorts a group whose windows are equal before {@code firstByte}.
      *
-     * @param firstByte of the window to look at, 0 (the highest) to 8
+     * @param firstByte the first window byte to sort by, from 0 (most significant) to 8
      * @param varying has a zero byte where the windows do not differ
      */
     private void sortByWindow(int from, int to, int depth, int firstByte, long varying) {
@@ -194,7 +199,7 @@ final class EntrySorter {
         }
     }
 
-    /** Returns whether every key of the group is longer than what its window shows. */
+    /** Returns whether every key of the group extends beyond its window. */
     private boolean goesOnAfter(int depth) {
         return shortestBytes - depth > Long.BYTES;
     }
@@ -231,7 +236,7 @@ final class EntrySorter {
         return less ? common : SPLIT_END - common;
     }
 
-    /** As {@link #sortByWindow}, with splits for windows. */
+    /** Like {@link #sortByWindow}, but the windows hold splits. */
     private void sortBySplit(int from, int to, int depth, int firstByte, long varying) {
         int index = nextVarying(varying, firstByte);
         if (index == Long.BYTES) {
@@ -254,7 +259,7 @@ final class EntrySorter {
         }
     }
 
-    /** Returns the first byte, from one on, in which windows differ, or 8. */
+    /** Returns the first byte at or after {@code firstByte} in which the windows differ, or 8. */
     private static int nextVarying(long varying, int firstByte) {
         long rest = firstByte == Long.BYTES ? 0 : varying & (-1L >>> (8 * firstByte));
         return Long.numberOfLeadingZeros(rest) / 8;
@@ -265,11 +270,11 @@ final class EntrySorter {
     }
 
     /**
-     * Groups entries by one byte of their windows, in place: each is swapped to where the part it
-     * belongs to grows (McIlroy, Bostic, McIlroy: Engineering Radix Sort, 1993).
+     * Partitions entries in place by one byte of their windows, as in American flag sort (McIlroy,
+     * Bostic, McIlroy: Engineering Radix Sort, 1993).
      *
-     * @param slot which of {@link #ends} to use
-     * @return where the part of each byte ends
+     * @param slot which element of {@link #ends} to use
+     * @return the end offset of the part for each byte value
      */
     private int[] partition(int from, int to, int slot, int shift) {
         int[] partEnds = endsAt(slot);

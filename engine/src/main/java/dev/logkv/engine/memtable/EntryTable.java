@@ -6,14 +6,16 @@ import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A reader's access to the entries of a memtable, by entry number. Not thread-safe.
+ * Resolves a memtable's entry numbers to operations in the log, for one reader. Not thread-safe.
  *
- * <p>The entry array grows by copying, so this reaches only entries that were indexed before it was
- * created.
+ * <p>The entry array grows by copying, so an instance reaches only the entries that were indexed
+ * before it was created.
  */
 final class EntryTable {
 
-    /** Entries of a read-ahead batch: more than memory serves at a time, few enough to stay. */
+    /**
+     * Entries per prefetch batch: enough to saturate memory parallelism, few enough to stay cached.
+     */
     static final int BATCH = 16;
 
     private final MemorySegment log;
@@ -29,12 +31,12 @@ final class EntryTable {
         return log;
     }
 
-    /** Moves a view to the operation of an entry, and returns the view. */
+    /** Positions {@code view} at the operation of an entry, and returns it. */
     Operation read(int number, Operation view) {
         return view.at(log, MemtableLayout.offsetOf(MemtableLayout.get(entries, number)));
     }
 
-    /** Returns the operation of an entry, in a view that the next call moves. */
+    /** Returns the operation of an entry, in an object that the next call reuses. */
     Operation peek(int number) {
         return read(number, probe);
     }
@@ -56,7 +58,7 @@ final class EntryTable {
         Touched.take(sum);
     }
 
-    /** Does the same for slots of a {@link KeyNode}. */
+    /** Prefetches the operations of some slots of a {@link KeyNode}. */
     void touch(long[] slots, int from, int to) {
         int sum = 0;
         for (int i = from; i < to; i++) {

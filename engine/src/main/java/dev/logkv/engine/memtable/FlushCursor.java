@@ -4,7 +4,7 @@ import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
 
-/** Shows every entry of a memtable in internal order, for a flush. Not thread-safe. */
+/** Iterates over every entry of a memtable in internal order, for a flush. Not thread-safe. */
 final class FlushCursor implements EntryCursor {
 
     private final EntryTable entries;
@@ -13,7 +13,7 @@ final class FlushCursor implements EntryCursor {
     private final Operation operation = new Operation();
     private int next;
 
-    /** Sorts the entries before a number. */
+    /** Sorts the entries before {@code numberEnd}. */
     FlushCursor(EntryTable entries, long firstSequence, int numberEnd) {
         this.entries = entries;
         this.firstSequence = firstSequence;

@@ -14,8 +14,8 @@ final class KeyCount {
     private KeyCount() {}
 
     /**
-     * Returns about how many keys of a range add an entry to older data, less those that delete
-     * one.
+     * Estimates the net number of keys that a range adds to older data: its puts, minus its deletes
+     * of older keys.
      *
      * @param to exclusive, or null for the end of the bucket
      */

@@ -84,12 +84,14 @@ final class KeyNode {
                 Bytes.copy(log, first.keyOffset(), common), slots, children, newest, keys);
     }
 
-    /** Returns this leaf with other slots, which come from its own and from {@link #slotFor}. */
+    /** Returns a copy of this leaf with new slots, each from this leaf or from {@link #slotFor}. */
     KeyNode withSlots(long[] changed, int newestNumber) {
         return new KeyNode(prefix, changed, null, newestNumber, changed.length);
     }
 
-    /** Returns this inner node with as many other children, over the same key ranges. */
+    /**
+     * Returns a copy of this inner node with the same number of children over the same key ranges.
+     */
     KeyNode withChildren(KeyNode[] changed, int newestNumber, int addedKeys) {
         return new KeyNode(prefix, slots, changed, newestNumber, keys + addedKeys);
     }

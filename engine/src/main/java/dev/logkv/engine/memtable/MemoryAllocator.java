@@ -3,26 +3,29 @@ package dev.logkv.engine.memtable;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Where a memtable gets its memory: {@code Arena::allocate}, or a test's that runs out of it. */
+/**
+ * Allocates the off-heap memory of memtables. It is {@code Arena::allocate}, a {@link SharedMemory}
+ * that tracks a shared budget, or a test's allocator that injects failures.
+ */
 @FunctionalInterface
 public interface MemoryAllocator {
 
     /**
      * Returns zeroed memory that lives as long as the arena.
      *
-     * @throws OutOfMemoryError if there is none left
+     * @throws OutOfMemoryError if the allocation fails
      */
     MemorySegment allocate(Arena arena, long bytes, long alignment);
 
     /**
-     * Returns how much more is taken than there should be, where several stores share a budget. At
-     * 1 their memtables are to be flushed, and at 2 writers have to wait for that.
+     * Returns the pressure on a memory budget that several stores share, or 0 if there is none. At
+     * 1 their memtables should be flushed, and at 2 writers stall until they are.
      */
     default double debt() {
         return 0;
     }
 
-    /** Returns a new arena to allocate in, for any thread to use and to close. */
+    /** Returns a new arena that any thread may use and close. */
     default Arena newArena() {
         return Arena.ofShared();
     }

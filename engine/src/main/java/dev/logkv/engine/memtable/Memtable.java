@@ -17,50 +17,51 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index over the operations of one log segment. It holds no key and no value: those are read
- * where they lie in the segment.
+ * The in-memory hash index of one log segment. It stores no keys or values; they are read in place
+ * from the segment. It supports one writer and any number of concurrent readers.
  *
- * <p><b>Entries.</b> Every operation of the segment has an entry, in the order of the log. Each
- * operation takes one sequence number and a segment's are contiguous, so entry number {@code i} has
- * sequence {@code firstSequence + i}; no sequence is stored, and "visible up to a sequence" is
- * "entry number up to a limit". An entry leads to the previous one on the same key: the versions of
- * a key are a chain, newest first. {@link VersionIndex} shortens it for old snapshots.
+ * <p><b>Entries.</b> Every operation in the segment has an entry, in log order. A segment's
+ * sequence numbers are contiguous, so entry {@code i} has sequence number {@code firstSequence +
+ * i}. No sequence number is stored, and a visibility check compares entry numbers. Each entry links
+ * to the previous one for the same key, so a key's versions form a chain, newest first. {@link
+ * VersionIndex} speeds up long chains for old snapshots.
  *
- * <p><b>Slots.</b> A hash table with linear probing, 32 bits of hash and the newest entry of a key
- * in each slot ({@link MemtableLayout}). Equal tags are confirmed by comparing the key in the log.
- * Nothing is ever removed.
+ * <p><b>Slots.</b> The hash table uses linear probing. Each slot holds a tag (32 bits of the hash)
+ * and the key's newest entry; see {@link MemtableLayout}. A matching tag is confirmed by comparing
+ * the key in the log. Nothing is ever removed.
  *
- * <p><b>Range deletions.</b> The deletion of a range has an entry like every operation, so that the
- * numbers fit; but no slot leads to it, it is in no chain, and scans do not show it. {@link #find}
- * ignores range deletions: the reader compares {@link #findSequence} with {@link #rangeDeletions}.
+ * <p><b>Range deletions.</b> A range deletion has an entry too, to keep the numbering contiguous,
+ * but it is in no slot or chain, and scans do not return it. {@link #find} ignores range deletions:
+ * the reader compares {@link #findSequence} with {@link #rangeDeletions}.
  *
- * <p><b>Who may do what.</b> One thread at a time indexes: the caller holds the store's write lock.
- * Any number of threads find and open cursors meanwhile, without a lock that a writer would wait
- * for. What they rely on:
+ * <p><b>Concurrency.</b> The writer holds the store's write lock. Readers look up keys and open
+ * cursors concurrently, and take no lock that the writer would wait for. They rely on these
+ * invariants:
  *
  * <ol>
- *   <li>An entry is written once, before the slot that leads to it is stored with release. Readers
- *       load slots with acquire, so whatever link they meet leads to a complete entry, and to bytes
- *       of the log that were complete before {@link #index} was called.
- *   <li>Both arrays grow by copying, and the old one is left as it is. A reader loads {@link
- *       #slots} first, then a slot, then {@link #entries}: the array of entries was published
- *       before any slot led to an entry that only fits in it, so the link is within the array that
- *       the reader sees.
- *   <li>A reader in an outgrown array of slots misses only what was indexed after the copy. Its
- *       {@code sequenceMax} was published before it began, and whoever published it had indexed up
- *       to there and replaced the array first; so it misses nothing that it asks for.
+ *   <li>An entry is written once, before the release store of the slot that links to it. Readers
+ *       load slots with acquire, so every link they follow leads to a complete entry, and to log
+ *       bytes that were complete before {@link #index} was called.
+ *   <li>Both arrays grow by copying, and the old array stays unchanged. A reader loads {@link
+ *       #slots}, then a slot, then {@link #entries}. A grown entry array is published before any
+ *       slot links to an entry that only it contains, so the link is within the array that the
+ *       reader sees.
+ *   <li>A reader of an old slot array misses only entries that were indexed after the copy. Its
+ *       {@code sequenceMax} was published before it started, and the writer indexes up to that
+ *       number, replacing the array if needed, before it publishes. So the reader misses nothing
+ *       that it may see.
  *   <li>A cursor loads {@link #entries} after its tree, for the same reason.
- *   <li>A range deletion is added before its entry is counted, and so before its sequence is
- *       published: a reader sees all up to its {@code sequenceMax}.
- *   <li>Memory is allocated before anything of an operation changes. When that fails, all that was
- *       indexed stays readable; the operations of the failed call that came first are in, but no
- *       sequence of theirs was published. The owner builds a new memtable from the log.
+ *   <li>A range deletion is added before its entry is counted, and thus before its sequence number
+ *       is published. A reader sees all range deletions up to its {@code sequenceMax}.
+ *   <li>Memory is allocated before an operation changes anything. If allocation fails, everything
+ *       indexed so far stays readable. Earlier operations of the failed call are indexed, but their
+ *       sequence numbers are unpublished. The owner then rebuilds the memtable from the log.
  * </ol>
  *
- * <p><b>Order.</b> Hashing keeps none, so that a put does not pay for it; {@link BucketOrder} sorts
- * for the cursors, on their threads, and only entries that were published.
+ * <p><b>Key order.</b> The hash table is unordered, so puts do not pay for sorting. {@link
+ * BucketOrder} sorts on demand, on the scanning thread, and only published entries.
  *
- * <p>After {@link #close}, and when the segment's mapping was closed, every access throws {@code
+ * <p>After {@link #close}, or once the segment is unmapped, every access throws {@code
  * IllegalStateException}.
  */
 public final class Memtable implements AutoCloseable {
@@ -74,35 +75,35 @@ public final class Memtable implements AutoCloseable {
     private final VersionIndex versions = new VersionIndex();
     private final RangeDeletionLog rangeDeletions = new RangeDeletionLog();
 
-    /** How many entries there are, stored with release after the entry. */
+    /** The number of entries, stored with release after each entry is written. */
     private final AtomicInteger count = new AtomicInteger();
 
     private volatile MemorySegment slots;
     private volatile MemorySegment entries;
     private volatile boolean hasRangeDeletions;
 
-    // Of the writer alone.
+    // Used by the writer only.
     private final Operation operation = new Operation();
     private final Operation candidate = new Operation();
     private long keys;
     private int lastBucket = BucketOrders.NO_BUCKET;
 
-    /** Written by the writer, read once this is sealed. */
+    /** Written by the writer, and read once this memtable is sealed. */
     private long longBytes;
 
-    /** Creates an empty index for which no value is long, as below. */
+    /** Creates an empty memtable that counts no value as large. */
     public Memtable(MemtableMemory memory, MemorySegment log, long firstSequence, long hashSeed) {
         this(memory, log, firstSequence, hashSeed, Integer.MAX_VALUE);
     }
 
     /**
-     * Creates an empty index.
+     * Creates an empty memtable.
      *
-     * @param memory of this memtable alone, which closes it
+     * @param memory owned by this memtable, which closes it
      * @param log the segment, in native memory, at most 4 GiB
-     * @param firstSequence sequence number of the first operation that will be indexed
-     * @param hashSeed of {@link KeyHash}, the same that readers hash with
-     * @param longFrom values of so many bytes or more are long: see {@link #longBytes}
+     * @param firstSequence the sequence number of the first operation that will be indexed
+     * @param hashSeed the {@link KeyHash} seed, which readers must also use
+     * @param longFrom the size in bytes from which a value counts as large, see {@link #longBytes}
      */
     public Memtable(
             MemtableMemory memory,
@@ -128,12 +129,13 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Indexes the next operations of the log. Readers can find them from now on, by a sequence that
-     * covers them. The caller holds the write lock.
+     * Indexes the next operations of the log. Readers find them once their sequence numbers are
+     * published. The caller holds the write lock.
      *
-     * @param from offset of the first
-     * @param to offset after the last; everything between is whole operations that were checked
-     * @throws OutOfMemoryError if the index cannot grow; see above
+     * @param from the offset of the first operation
+     * @param to the offset after the last one; the range must consist of complete, validated
+     *     operations
+     * @throws OutOfMemoryError if the memtable cannot grow; see the class comment
      */
     public void index(long from, long to) {
         long at = from;
@@ -157,12 +159,12 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Finds the newest operation on a key that a reader may see; range deletions are not looked at.
-     * Any thread; locks and allocates only if the key has versions that are too new.
+     * Finds the newest visible operation on a key, ignoring range deletions. Thread-safe. Locks and
+     * allocates only if the key has versions that are too new.
      *
-     * @param hash of the bucket and the key, with the seed of this memtable
-     * @param sequenceMax the newest sequence to see, which was published
-     * @return offset of the operation in {@link #log}, or -1 if there is none
+     * @param hash the hash of the bucket and key, with this memtable's seed
+     * @param sequenceMax the newest sequence number to see, which must be published
+     * @return the offset of the operation in {@link #log}, or -1 if there is none
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax) {
         long number = findNumber(hash, bucket, key, sequenceMax);
@@ -180,37 +182,36 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Returns whether there are range deletions, of any sequence. As long as there are none, what
-     * {@link #find} finds is what counts.
+     * Returns whether this memtable has any range deletion, visible or not. If it has none, the
+     * result of {@link #find} is final.
      */
     public boolean hasRangeDeletions() {
         return hasRangeDeletions;
     }
 
-    /** Returns the range deletions, to be read only. */
+    /** Returns the range deletions, which the caller must not modify. */
     public RangeDeletionLog rangeDeletions() {
         return rangeDeletions;
     }
 
     /**
-     * Moves a view to the operation with a sequence number, whatever it is on, and returns the
-     * view.
+     * Positions {@code view} at the operation with a sequence number, and returns it.
      *
-     * @param sequence of an operation that is indexed and was published
+     * @param sequence the published sequence number of an indexed operation
      */
     public Operation operation(long sequence, Operation view) {
         return view.at(log, offsetOfNumber(sequence - firstSequence));
     }
 
     /**
-     * Brings what {@link #find} will read of several keys into the cache, for all of them together.
-     * May miss some and take others for them.
+     * Prefetches what {@link #find} will read for several keys, so that their cache misses overlap.
+     * It compares only hash tags, so it may prefetch a different key's entry.
      *
-     * @param hashes of all keys
-     * @param left indexes of those that are looked for. Those that are not here are moved to the
+     * @param hashes the hashes of all keys
+     * @param left the indexes of the keys to look for; those with no matching tag are moved to the
      *     front
-     * @param count how many these are
-     * @return how many are not here
+     * @param count the number of indexes in {@code left}
+     * @return the number of keys with no matching tag
      */
     public int touch(long[] hashes, int[] left, int count) {
         MemorySegment slots = this.slots;
@@ -282,10 +283,10 @@ public final class Memtable implements AutoCloseable {
 
     /**
      * Returns a {@link TreeCursor} over a range, or null if its bucket has no entries. First sorts
-     * what was written to the bucket since its last scan. Any thread; a writer does not wait for
-     * it.
+     * the entries that were written to the bucket since its last scan. Thread-safe, and never
+     * blocks the writer.
      *
-     * @param sequenceMax the newest sequence to see, which was published
+     * @param sequenceMax the newest sequence number to see, which must be published
      */
     public @Nullable SkippingCursor scan(KeyRange range, long sequenceMax) {
         int numberEnd = numberEnd(sequenceMax);
@@ -295,9 +296,7 @@ public final class Memtable implements AutoCloseable {
                 : new TreeCursor(root, table(), versions, firstSequence, numberEnd, range);
     }
 
-    /**
-     * Estimates the entries from one place to another in the same bucket, or to the bucket's end.
-     */
+    /** Estimates the entries in a key range, which is cut off at the end of its first bucket. */
     public double estimateKeys(BucketKey from, BucketKey to) {
         KeyNode root = tree(from.bucket(), count.getAcquire());
         byte[] end = to.bucket() == from.bucket() ? to.key() : null;
@@ -310,34 +309,31 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Returns a cursor over all operations, of all buckets, in internal order: what a flush writes.
+     * Returns a cursor over all operations of all buckets in internal order, for a flush.
      *
-     * @param sequenceMax as above
+     * @param sequenceMax the newest sequence number to include, which must be published
      */
     public EntryCursor cursor(long sequenceMax) {
         int numberEnd = numberEnd(sequenceMax);
         return new FlushCursor(table(), firstSequence, numberEnd);
     }
 
-    /**
-     * Returns how many operations are indexed: the entries of this memtable, versions of one key
-     * counted each.
-     */
+    /** Returns the number of indexed operations, counting every version of a key. */
     public long entries() {
         return count.getAcquire();
     }
 
     /**
-     * Returns how many bytes of the log are the newest operations on their keys with a long value.
-     * Once nothing is indexed any more.
+     * Returns the log bytes of the operations that have a large value and are the newest on their
+     * key. Call it only after the memtable is sealed.
      */
     public long longBytes() {
         return longBytes;
     }
 
     /**
-     * Returns how much memory this takes beside the log, in bytes: off-heap, sorted order and range
-     * deletions.
+     * Returns the memory usage in bytes, excluding the log: the off-heap arrays, the sorted order,
+     * the version index and the range deletions.
      */
     public long memoryBytes() {
         return memory.bytes() + orders.bytes() + versions.bytes() + rangeDeletions.bytes();
@@ -347,12 +343,12 @@ public final class Memtable implements AutoCloseable {
         return firstSequence;
     }
 
-    /** Returns the segment that the offsets of this memtable are in. */
+    /** Returns the log segment that this memtable's offsets refer to. */
     public MemorySegment log() {
         return log;
     }
 
-    /** Frees the memory. The log stays open: it has an owner of its own. */
+    /** Frees the memory. The log segment stays open, because this memtable does not own it. */
     @Override
     public void close() {
         memory.close();
@@ -401,7 +397,7 @@ public final class Memtable implements AutoCloseable {
         count.setRelease(number + 1);
     }
 
-    /** Adds the operation to the range deletions, and an entry that nothing leads to. */
+    /** Adds the current operation to the range deletions, with an entry that no slot links to. */
     private void addRangeDeletion(long offset) {
         int number = count.getPlain();
         RangeDeletion deletion = RangeDeletion.of(operation, firstSequence + number);

@@ -5,16 +5,17 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 
 /**
- * How the two arrays of a memtable lie in memory, both of 64-bit numbers in the machine's order:
+ * The bit layout of a memtable's hash slots and entries. Both are arrays of 64-bit words in native
+ * byte order:
  *
  * <pre>
  * slot   := tag u32 (high), link u32 (low)      0 if empty
  * entry  := link u32 (high), offset u32 (low)
  * </pre>
  *
- * A tag is the upper half of the hash. A link is an entry number plus one, or 0 for none; that of
- * an entry leads to the previous operation on the same key. The offset is that of the operation in
- * the log segment.
+ * <p>A tag is the upper half of the key's hash. A link is an entry number plus one, or 0 for none.
+ * An entry's link refers to the previous operation on the same key, and its offset is the
+ * operation's position in the log segment.
  */
 final class MemtableLayout {
 
@@ -30,12 +31,12 @@ final class MemtableLayout {
 
     private MemtableLayout() {}
 
-    /** Returns how many slots a number of keys needs, so that at most three of four are taken. */
+    /** Returns the number of slots that keeps the load factor at or below 3/4. */
     static long slotsFor(long keys) {
         return keys + keys / 3 + 2;
     }
 
-    /** Returns whether a number of keys is as many as fit in a number of slots. */
+    /** Returns whether the load factor has reached 3/4. */
     static boolean isFull(long keys, long slots) {
         return keys * 4 >= slots * 3;
     }
@@ -45,8 +46,8 @@ final class MemtableLayout {
     }
 
     /**
-     * Returns the slot where the search for a tag begins. It grows with the tag, so a copy into a
-     * larger table walks both in order and needs no key; and any number of slots will do.
+     * Returns the slot where probing for a tag starts. It is monotonic in the tag, so a resize
+     * walks both tables in order and reads no keys. The slot count need not be a power of two.
      */
     static long home(long tag, long slots) {
         return (tag * slots) >>> 32;

@@ -6,18 +6,17 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The off-heap memory of one memtable: allocated and zeroed ahead, on a background thread, so that
- * the write path meets pages that are already there; freed as a whole.
+ * The off-heap memory of one memtable. It is allocated and zeroed in advance on a background
+ * thread, so that the write path finds its pages resident, and it is freed as a whole.
  *
- * <p>Memory that is outgrown is not given back before the end, because a reader may still be in it.
- * With an expectation that holds nothing is outgrown.
+ * <p>An outgrown array is kept until {@link #close}, because a reader may still be using it. No
+ * array grows if the expected number of entries is not exceeded.
  *
- * <p>May be created and closed on any thread. Whoever uses a segment of closed memory gets an
- * {@code IllegalStateException}.
+ * <p>Any thread may create or close it. Access after closing throws {@code IllegalStateException}.
  */
 public final class MemtableMemory implements AutoCloseable {
 
-    /** The most entries that can be expected: an entry number and one must fit in 31 bits. */
+    /** The largest expected entry count: an entry number plus one must fit in 31 bits. */
     public static final long ENTRIES_MAX = Integer.MAX_VALUE - 1L;
 
     private static final long ENTRIES_MIN = 64;
@@ -41,9 +40,9 @@ public final class MemtableMemory implements AutoCloseable {
     /**
      * Allocates memory for an expected number of entries.
      *
-     * @param allocator where this memory and what the memtable grows by come from
+     * @param allocator the source of the initial memory and of later growth
      * @param entriesExpected 0 to {@value #ENTRIES_MAX}
-     * @throws OutOfMemoryError if there is none left; nothing is held then
+     * @throws OutOfMemoryError if the allocation fails; nothing stays allocated
      */
     public MemtableMemory(MemoryAllocator allocator, long entriesExpected) {
         if (entriesExpected < 0 || entriesExpected > ENTRIES_MAX) {
@@ -69,19 +68,19 @@ public final class MemtableMemory implements AutoCloseable {
         }
     }
 
-    /** Returns how many entries can be expected of so many bytes. */
+    /** Returns how many entries fit in the given amount of memory. */
     public static long entriesIn(long bytes) {
         double entryBytes = MemtableLayout.ENTRY_BYTES + MemtableLayout.SLOT_BYTES * 4.0 / 3;
         double entries = (bytes - 2.0 * MemtableLayout.SLOT_BYTES) / entryBytes;
         return Math.clamp((long) entries, 0, ENTRIES_MAX);
     }
 
-    /** Returns how much is allocated, in bytes. */
+    /** Returns the number of bytes allocated. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** Frees the memory; does nothing when that was done. */
+    /** Frees the memory. Idempotent. */
     @Override
     public void close() {
         if (arena.scope().isAlive()) {

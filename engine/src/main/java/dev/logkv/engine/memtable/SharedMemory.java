@@ -5,19 +5,22 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts what the memtables of several stores take together. It never refuses memory: writers are
- * slowed and stopped before, as {@link #debt} tells. May be used by many threads.
+ * An allocator that tracks the total memtable memory of several stores against one budget. It never
+ * rejects an allocation; instead, writers are throttled and stalled according to {@link #debt}.
+ * Thread-safe.
  */
 public final class SharedMemory implements MemoryAllocator {
 
-    /** This part of the budget is no debt; as much again is one of 1. */
+    /** Usage causes no debt up to the budget divided by this, and a debt of 1 at twice that. */
     private static final int FREE_PART = 4;
 
     private final long budget;
     private final AtomicLong taken = new AtomicLong();
 
     /**
-     * @param budget how much they may take together, in bytes
+     * Creates an allocator.
+     *
+     * @param budget the memory budget of all stores together, in bytes
      */
     public SharedMemory(long budget) {
         this.budget = budget;
@@ -39,12 +42,12 @@ public final class SharedMemory implements MemoryAllocator {
         return Math.max(0, (taken.get() - free) / free);
     }
 
-    /** Returns how much is taken, in bytes. */
+    /** Returns the number of bytes currently allocated. */
     public long taken() {
         return taken.get();
     }
 
-    /** Gives back what was allocated in it when it is closed. */
+    /** An arena that subtracts its allocations from the total when it is closed. */
     private final class Counted implements Arena {
 
         private final Arena arena;

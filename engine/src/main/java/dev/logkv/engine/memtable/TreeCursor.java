@@ -7,7 +7,7 @@ import dev.logkv.engine.entry.SkippingCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans a key range of a memtable's tree. It shows one operation per key: the newest that the
+ * Scans a key range of a memtable's B+tree. It returns one operation per key: the newest that the
  * reader sees, or one that is too new if the reader sees none. Not thread-safe.
  */
 final class TreeCursor implements SkippingCursor {

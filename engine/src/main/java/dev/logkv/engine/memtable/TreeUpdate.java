@@ -8,8 +8,8 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inserts a sorted batch of entries into a tree of {@link KeyNode}s. It copies each affected node
- * once and leaves the old tree intact for its readers.
+ * Inserts a sorted batch of entries into a memtable's copy-on-write B+tree of {@link KeyNode}s. It
+ * copies each affected node once and leaves the old tree intact for its readers.
  */
 final class TreeUpdate {
 

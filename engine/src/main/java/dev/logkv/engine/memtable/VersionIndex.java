@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Finds the version of a key that an old snapshot sees. It follows the key's chain of versions; if
- * that is long, it copies the chain into an array once, and searches the array from then on.
+ * Finds the version of a key in a memtable that an old snapshot sees. It follows the key's chain of
+ * versions. A long chain is copied into an array once, and binary-searched from then on.
  * Thread-safe.
  */
 final class VersionIndex {
@@ -23,7 +23,9 @@ final class VersionIndex {
     private final Map<BucketKey, Versions> byKey = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Returns the newest version before an entry number, starting at a version, or -1. */
+    /**
+     * Returns the newest version before {@code numberEnd}, searching from {@code newest}, or -1.
+     */
     int newestBefore(int numberEnd, int newest, EntryTable entries) {
         int number = newest;
         for (int links = 0; number >= numberEnd; links++) {
@@ -43,7 +45,7 @@ final class VersionIndex {
         return bytes.get();
     }
 
-    /** The entry numbers of a key, ascending from its first. */
+    /** The entry numbers of all versions of a key, in ascending order. */
     private final class Versions {
 
         private int[] numbers = {};

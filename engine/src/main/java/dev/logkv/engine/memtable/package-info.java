@@ -1,6 +1,9 @@
 /**
- * The memtable: an index over the bytes of one log segment, not a second copy of them. A hash table
- * answers point reads; the order that scans and flushes need is built only when they ask for it.
+ * The memtable: an in-memory index of one log segment. Unlike a RocksDB memtable it stores offsets
+ * into the log, not keys and values. {@link dev.logkv.engine.memtable.Memtable} answers point reads
+ * from an off-heap hash table; the key order for scans and flushes is built only on demand.
+ *
+ * <p>There is one writer, which holds the store's write lock, and any number of concurrent readers.
  */
 @NullMarked
 package dev.logkv.engine.memtable;

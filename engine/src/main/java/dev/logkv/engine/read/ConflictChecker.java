@@ -12,14 +12,15 @@ import dev.logkv.engine.table.TableCursor;
 import java.util.Map;
 
 /**
- * Finds out whether anybody has changed what a transaction has read.
+ * Validates an optimistic transaction: checks whether any write since its snapshot has changed its
+ * read set. Thread-safe.
  *
- * <p>Whatever is still in the log lies there in one piece from some sequence number on, so it is
- * looked through once, whatever was read: that takes a small part of the time that writing it took.
- * Tables know only their least and greatest sequence number, so there each key and each range is
- * looked up. The answer is exact as long as the number is registered with {@link Snapshots}: merges
- * keep deletions, and the sequence numbers of all operations, that are newer than the oldest one
- * there.
+ * <p>Unflushed operations are contiguous by sequence number, so they are scanned once, whatever the
+ * size of the read set. That costs a fraction of the time it took to write them. Tables record only
+ * their lowest and highest sequence number, so each key and range is looked up in them.
+ *
+ * <p>The result is exact while the snapshot is registered with {@link Snapshots}, because
+ * compactions keep all tombstones and sequence numbers that are newer than the oldest snapshot.
  */
 public final class ConflictChecker {
 
@@ -34,10 +35,10 @@ public final class ConflictChecker {
     }
 
     /**
-     * Returns whether something was changed since a sequence number.
+     * Returns whether the read set has changed since a sequence number.
      *
-     * @param since must be registered with {@link Snapshots}, or a lower one
-     * @param upTo the newest visible sequence number; later changes may be found or not
+     * @param since this or a lower sequence number must be registered with {@link Snapshots}
+     * @param upTo the newest visible sequence number; later changes may or may not be found
      */
     public boolean any(ReadSet reads, long since, long upTo) {
         if (since >= upTo || reads.isEmpty()) {
@@ -84,7 +85,10 @@ public final class ConflictChecker {
         return false;
     }
 
-    /** Returns whether no bulk load, which is in tables only, came between the memtables. */
+    /**
+     * Returns whether the memtables' sequence numbers are contiguous. A bulk load, which is only in
+     * tables, leaves a hole.
+     */
     private static boolean isOnePiece(View view) {
         for (int i = 1; i < view.memtables.length; i++) {
             Memtable older = view.memtables[i];

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.function.ToDoubleBiFunction;
 
 /**
- * How many entries a range has, about. Up to a limit, they are counted by a scan. Otherwise each
- * index counts with what is in it, less what newer deletions hide for certain: a key that was
- * overwritten counts again until the two are merged.
+ * Estimates the number of entries in a key range. A small range is counted by a scan. Otherwise the
+ * estimates of all memtables and sorted runs are added up, minus what newer deletions definitely
+ * hide. An overwritten key is thus counted repeatedly until its versions are compacted.
  */
 final class CountEstimate {
 
@@ -76,7 +76,10 @@ final class CountEstimate {
         return Math.round(entries);
     }
 
-    /** Returns what an index has in the range, less what newer deletions cover. */
+    /**
+     * Estimates one memtable's or run's entries in the range, minus those under newer range
+     * deletions.
+     */
     private double uncovered(
             long sequenceMax,
             List<RangeDeletion> deletions,

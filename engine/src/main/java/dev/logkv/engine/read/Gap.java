@@ -3,7 +3,7 @@ package dev.logkv.engine.read;
 import dev.logkv.engine.entry.BucketKey;
 
 /**
- * A key range without a live key, as a scan found it.
+ * A skip hint: a key range in which a scan found no live key, so that later scans can skip it.
  *
  * <p>A gap is a fact about the store's contents at one sequence number, not about its files, so it
  * survives flushes and compactions. Later writes do not invalidate it: a reader skips only the

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one scan through a set of {@link Gaps}: it finds those that the scan can skip, and
- * reports a new one where the scan has wasted enough steps. Not thread-safe.
+ * Applies and collects skip hints for one scan. It finds the known {@link Gaps} that the scan can
+ * skip, and reports a new gap where the scan has wasted enough steps on dead keys. Not thread-safe.
  */
 final class GapTracker {
 
@@ -34,10 +34,13 @@ final class GapTracker {
      */
     private long expiryMillis = Long.MIN_VALUE;
 
-    // The gap that the scan is in.
+    // Whether the scan is currently in a gap.
     private boolean isOpen;
 
-    /** Its start, or null if it starts at {@link #firstKey}, which is only copied when needed. */
+    /**
+     * The start of that gap, or null if it starts at {@link #firstKey}, which is only copied when
+     * needed.
+     */
     private @Nullable BucketKey start;
 
     private final Operation firstKey = new Operation();
@@ -101,7 +104,7 @@ final class GapTracker {
         waste += steps;
     }
 
-    /** Notes that the last key is dead because it expired at a time. */
+    /** Notes that the last key is dead because it expired at the given time. */
     void reliesOn(long expiredMillis) {
         expiryMillis = Math.max(expiryMillis, expiredMillis);
     }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable set of disjoint {@link Gap}s. */
+/** An immutable set of skip hints: disjoint key ranges ({@link Gap}s) that have no live key. */
 public final class Gaps {
 
     public static final Gaps NONE = new Gaps(new PersistentMap<>(), 0);

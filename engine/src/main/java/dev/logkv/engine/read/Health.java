@@ -9,13 +9,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a store is open, and whether it still takes writes. The first fault that makes it
- * read-only stays the reason, in every exception and in the figures, until the store is opened
- * again: nothing is retried and believed.
+ * The status of a store: writable, read-only or closed. Also translates failures of memory-mapped
+ * reads into API exceptions. Thread-safe once the listeners are set.
+ *
+ * <p>The first fault that makes the store read-only remains the reported reason, in every exception
+ * and in the metrics, until the store is reopened. A store never becomes writable again through a
+ * retry.
  */
 public final class Health {
 
-    /** What the JVM says of a page that could not be read or written. */
+    /** Part of the JVM's error message for a mapped page that could not be read or written. */
     private static final String FAULT_IN_MAPPING = "unsafe memory access";
 
     private record Fault(String reason, @Nullable Throwable cause) {}
@@ -28,7 +31,7 @@ public final class Health {
     private volatile boolean forReading;
     private volatile boolean closed;
 
-    /** Whether those who let others wait may not all know of the fault. */
+    /** Whether the read-only listener failed, so that some waiters may not have been released. */
     private volatile boolean isUntold;
 
     public Health(Events events) {
@@ -36,8 +39,8 @@ public final class Health {
     }
 
     /**
-     * Says who is told when the store turns read-only, whatever the reason: whoever lets others
-     * wait for what will not be done any more. Before anything can fail.
+     * Sets the listener that runs when the store becomes read-only for any reason. It releases the
+     * threads that wait for work which will no longer be done. Call this before anything can fail.
      */
     public void onReadOnly(Consumer<? super LogKVException.ReadOnly> listener) {
         turnedReadOnly = listener;
@@ -53,16 +56,16 @@ public final class Health {
         events.fire(fault);
     }
 
-    /**
-     * Refuses every later write, because the log cannot be relied on any more: it is not forced
-     * again either.
-     */
+    /** Makes the store read-only because the log is unreliable. The log is never fsynced again. */
     public void poison(String reason, @Nullable Throwable cause) {
         poisoned = true;
         turnReadOnly(reason, cause);
     }
 
-    /** Refuses every write from the beginning: the store is another process's, or nobody's. */
+    /**
+     * Makes the store read-only from the start, for {@code openReadOnly}. Another process may be
+     * writing to it.
+     */
     public void openForReading() {
         forReading = true;
         poisoned = true;
@@ -70,7 +73,7 @@ public final class Health {
         turnedReadOnly.accept(new LogKVException.ReadOnly());
     }
 
-    /** Refuses every later write. */
+    /** Makes the store read-only. Only the first reason is kept. */
     public void turnReadOnly(String reason, @Nullable Throwable cause) {
         synchronized (this) {
             if (fault != null) {
@@ -87,7 +90,7 @@ public final class Health {
         events.fire(new Event.TurnedReadOnly(reason, cause));
     }
 
-    /** Tells again whoever lets others wait, if memory or stack has run out in the middle of it. */
+    /** Calls the read-only listener again if it failed, for example for lack of memory or stack. */
     private void tellAgain(Fault present, LogKVException.ReadOnly refusal) {
         if (isUntold) {
             turnedReadOnly.accept(refusal);
@@ -136,7 +139,7 @@ public final class Health {
         return poisoned;
     }
 
-    /** Returns whether the files are another process's, or nobody's. */
+    /** Returns whether the store was opened read-only, and so does not own its files. */
     public boolean isForReading() {
         return forReading;
     }
@@ -157,10 +160,10 @@ public final class Health {
     }
 
     /**
-     * Explains what a read of mapped memory threw. Memory that is gone means that the store was
-     * closed; an {@link InternalError} of the JVM that the device could not serve the page. Any
-     * other failure may come from such a page, see {@link MappedReads}, and is explained by it
-     * then.
+     * Translates a failure of a memory-mapped read into the exception for the caller. An unmapped
+     * segment means that the store was closed, and an {@link InternalError} from the JVM means that
+     * the disk could not read a page. A pending page fault takes precedence over any other failure,
+     * because it may have caused that failure; see {@link MappedReads}.
      */
     public RuntimeException explain(Throwable thrown) {
         InternalError fault = MappedReads.takeFault();
@@ -179,7 +182,9 @@ public final class Health {
         };
     }
 
-    /** Returns whether the JVM says that a page could not be read or written. */
+    /**
+     * Returns whether this is the JVM's error for a mapped page that could not be read or written.
+     */
     public static boolean isFaultInMapping(Throwable thrown) {
         return thrown instanceof InternalError
                 && String.valueOf(thrown.getMessage()).contains(FAULT_IN_MAPPING);

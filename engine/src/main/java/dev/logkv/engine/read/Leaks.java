@@ -12,14 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cursors and snapshots that are open. Each holds something: the files that it reads, versions
- * that a merge would drop. One that was forgotten, that nobody can reach any more and that was not
- * closed, is told as an {@link Event.Leaked}, and what it held is let go.
+ * Tracks open cursors and snapshots, and detects leaked ones. They pin files, or old versions that
+ * a compaction would otherwise drop. If one becomes unreachable without being closed, its resources
+ * are released and an {@link Event.Leaked} is fired. Thread-safe.
  *
- * <p>To note where each was opened would take longer than many a scan. So the place is noted for
- * the first {@value #TRACED_FIRST}, for one in {@value #TRACED_EACH} after that, and for all once
- * something was forgotten. There is no thread for this: whoever opens the next one looks, and so do
- * merges and statistics.
+ * <p>Capturing a stack trace costs more than many scans. So it is captured for the first {@value
+ * #TRACED_FIRST} objects, then for one in {@value #TRACED_EACH}, and for all once a leak is found.
+ * There is no cleaner thread: leaks are collected when another object is opened, by compactions,
+ * and when statistics are read.
  */
 public final class Leaks {
 
@@ -38,7 +38,7 @@ public final class Leaks {
         this.events = events;
     }
 
-    /** What one cursor or snapshot holds, until it is closed or forgotten. */
+    /** Owns the resources of one cursor or snapshot until that is closed or found leaked. */
     public final class Handle extends PhantomReference<Object> {
 
         private final String what;
@@ -54,7 +54,7 @@ public final class Leaks {
             this.release = release;
         }
 
-        /** Lets go of it. Only the first time does anything. */
+        /** Releases the resources. Idempotent. */
         public void close() {
             if (open.remove(this)) {
                 release.run();
@@ -71,10 +71,10 @@ public final class Leaks {
     }
 
     /**
-     * Takes note of what was just opened.
+     * Registers a newly opened cursor or snapshot.
      *
-     * @param what it is, in a word
-     * @param release lets go of what it holds; must not refer to it
+     * @param what its kind, in one word
+     * @param release releases its resources; must not refer to {@code holder}
      */
     public Handle opened(Object holder, String what, Runnable release) {
         look();
@@ -90,7 +90,7 @@ public final class Leaks {
         return handle;
     }
 
-    /** Looks for what was forgotten. Cheap where there is nothing. */
+    /** Releases and reports leaked objects. Cheap if there are none. */
     public void look() {
         Reference<?> found = unreachable.poll();
         while (found != null) {
@@ -101,12 +101,14 @@ public final class Leaks {
         }
     }
 
-    /** Returns how many of a kind are open. */
+    /** Returns the number of open objects of a kind. */
     public int count(String what) {
         return (int) open.stream().filter(handle -> handle.what.equals(what)).count();
     }
 
-    /** Returns the age in milliseconds of the oldest of a kind, or 0 when there is none. */
+    /**
+     * Returns the age in milliseconds of the oldest open object of a kind, or 0 if there is none.
+     */
     public long oldestAgeMillis(String what) {
         long now = scheduler.millis();
         return open.stream()

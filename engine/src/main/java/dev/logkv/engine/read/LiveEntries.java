@@ -12,13 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live entries of a key range: it merges the sources of a view, picks the version of each key
- * that the reader sees, and passes the dead keys. A key is dead if that version is a tombstone, has
- * expired or is covered by a range deletion, or if all its versions are too new.
+ * Iterates over the live entries of a key range, like RocksDB's {@code DBIter}. It merges the
+ * memtables and sorted runs of a view, picks the version of each key that the reader sees, and
+ * omits dead keys. A key is dead if that version is a tombstone, has expired or is covered by a
+ * range deletion, or if all its versions are too new.
  *
- * <p>Dead keys are skipped where a range deletion or a {@link Gap} allows it, and else stepped over
- * and recorded as a gap. A transaction's own deletions are tracked apart, and end a gap of
- * committed data, so that other readers never rely on them. Not thread-safe.
+ * <p>Dead keys are skipped where a range deletion or a {@link Gap} allows it. Otherwise they are
+ * stepped over and recorded as a gap. A transaction's own deletions are tracked separately and end
+ * any gap in committed data, so that other readers never rely on them. Not thread-safe.
  */
 final class LiveEntries {
 
@@ -28,7 +29,7 @@ final class LiveEntries {
     /** Steps until the next attempt to skip a gap in which a table has newer entries. */
     private static final int RETRY_STEPS = 16;
 
-    /** In place of a sequence number: the reader sees no version of the key. */
+    /** A sentinel sequence number: the reader sees no version of the key. */
     private static final long INVISIBLE = -1;
 
     private final View view;
@@ -61,7 +62,7 @@ final class LiveEntries {
     private long deadKeysLeft = Long.MAX_VALUE;
 
     /**
-     * What a scan reads at.
+     * The view, sequence number and time at which a scan reads.
      *
      * @param gaps taken from the hints before the view was pinned
      */
@@ -69,7 +70,9 @@ final class LiveEntries {
             View view, long visible, long nowMillis, SkipHints hints, Gaps gaps, long hashSeed) {}
 
     /**
-     * @param sources newest first; null for those that have nothing to show
+     * Creates the iterator.
+     *
+     * @param sources newest first; null for a source with no relevant entries
      */
     LiveEntries(
             Reader reader,
@@ -119,7 +122,7 @@ final class LiveEntries {
         return reversed ? range.end() : range.first();
     }
 
-    /** Returns the live entry: always the same view, which {@link #next} moves. */
+    /** Returns the current entry. It is always the same object, which {@link #next} repositions. */
     Operation current() {
         return current;
     }
@@ -173,7 +176,7 @@ final class LiveEntries {
     }
 
     /**
-     * Makes the reader's version of the next key current. It comes first, after those too new.
+     * Makes the reader's version of the next key current. It is the first that is not too new.
      *
      * @return its sequence number, if that matters, or {@link #INVISIBLE}
      */
@@ -192,7 +195,9 @@ final class LiveEntries {
         return lookUp();
     }
 
-    /** Does the same in reverse, where the reader's version comes after the older ones. */
+    /**
+     * Like {@link #resolveForward} in reverse, where the reader's version follows the older ones.
+     */
     private long resolveReversed() {
         long newest = INVISIBLE;
         for (int versions = 0; versions < VERSIONS_MAX; versions++) {

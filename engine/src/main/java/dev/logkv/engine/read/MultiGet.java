@@ -14,21 +14,22 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for several keys together. The search for one waits for memory two or three times, once for
- * each step; here all keys take a step together, so that their waits overlap. What is found out
- * that way is exact where it can be, and left to {@link ReadPath} where a search is not as simple.
- * For one thread.
+ * Batches the lookups of a multi-get so that their cache misses overlap. A single lookup has two or
+ * three steps, each of which waits for memory; here all keys take each step together. The result is
+ * exact in simple cases, and the other keys are left to {@link ReadPath}. Not thread-safe.
  */
 final class MultiGet {
 
-    /** More keys than memory serves at a time, few enough for all that they read to stay. */
+    /**
+     * Keys per batch: enough to saturate memory parallelism, few enough to stay in the CPU cache.
+     */
     static final int KEYS = 128;
 
     private static final long LINE_BYTES = 64;
 
     /**
-     * How much of an entry is read; the processor guesses the rest. Whatever lies there, the file
-     * goes on for longer than that.
+     * Cache lines to prefetch per entry; the hardware prefetcher loads the rest. A table file
+     * always extends further than this past any entry.
      */
     private static final int ENTRY_LINES = 3;
 
@@ -37,27 +38,31 @@ final class MultiGet {
     private final long hashSeed;
     private final long[] hashes;
 
-    /** The keys that no index had so far, by their place in {@link #hashes}. */
+    /** The keys that have not been found yet, as indexes into {@link #hashes}. */
     private final int[] left;
 
-    /** The tables that these may be in. */
+    /** The candidate table of each of those keys in the current run. */
     private final @Nullable Table[] tables;
 
-    /** Whether something newer than what is found may count. */
+    /** Whether a newer entry or range deletion may override what is found for a key. */
     private final boolean[] isDoubtful;
 
-    /** Where each key is, unless that is doubtful or in the log. */
+    /**
+     * The table and place of each key. The table is null if the key is doubtful or in a memtable.
+     */
     private final @Nullable Table[] owners;
 
     private final long[] places;
     private final boolean[] isAbsent;
 
-    // What is to be read.
+    // The addresses to prefetch.
     private final MemorySegment[] files;
     private final long[] offsets;
 
     /**
-     * @param keys how many are looked for at a time, at most
+     * Creates a search of one bucket in a view.
+     *
+     * @param keys the largest batch size
      */
     MultiGet(View view, int bucket, long hashSeed, int keys) {
         this.view = view;
@@ -78,12 +83,12 @@ final class MultiGet {
         return hashes[key];
     }
 
-    /** Returns whether no version of a key is visible, for certain. */
+    /** Returns whether a key definitely has no visible version. */
     boolean isAbsent(int key) {
         return isAbsent[key];
     }
 
-    /** Returns the newest visible operation on a key, or null if it has to be searched for. */
+    /** Returns the newest visible operation on a key, or null if a regular lookup is needed. */
     @Nullable Operation find(int number, byte[] key, long sequence) {
         Table table = owners[number];
         if (table == null) {
@@ -94,8 +99,8 @@ final class MultiGet {
     }
 
     /**
-     * Looks for some keys. What was visible by now is seen; the methods above are about these keys
-     * then, numbered from 0.
+     * Searches for a batch of keys. It sees everything that was visible before the call. The other
+     * methods then refer to these keys, numbered from 0.
      */
     void look(byte[][] keys, int from, int count) {
         forget();
@@ -107,7 +112,7 @@ final class MultiGet {
             search(keys, from, count);
             MappedReads.settle();
         } catch (InternalError | LogKVException.Corruption unreadable) {
-            forget(); // a page that perhaps nobody needs: whoever does will say so
+            forget(); // the page may be unneeded; if not, the regular lookup fails
         }
     }
 
@@ -135,7 +140,7 @@ final class MultiGet {
         }
     }
 
-    /** Returns how many keys are left. */
+    /** Searches one sorted run, and returns the number of keys that are still not found. */
     private int search(TableRun run, byte[][] keys, int from, int count) {
         int reads = 0;
         for (int i = 0; i < count; i++) {
@@ -177,8 +182,8 @@ final class MultiGet {
     }
 
     /**
-     * Does nothing else between the reads: the processor looks only some hundred instructions ahead
-     * for the next one.
+     * Prefetches in a tight loop, because the processor looks only a few hundred instructions ahead
+     * for the next load.
      */
     private void read(int count, int lines) {
         long sum = 0;

@@ -5,26 +5,27 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The point reads that are under way. They do not pin their view, which would have all of them
- * write to one place in memory; they are counted, and what one of them may be in is not released.
- * To close an arena under a thread that is in it is safe but not without a trace: the JVM throws
- * there, and sets that thread's interrupt flag.
+ * Tracks the point reads in progress, so that memory and mappings are not released under them.
+ * Thread-safe.
  *
- * <p>After sleepable RCU (McKenney, "Sleepable Read-Copy Update", 2006): there are two counters,
- * and readers use that of the present epoch. A reader counts itself first and takes the view then.
- * So once both counters have been seen at zero after something went out of the view, nobody who had
- * it is left. Whoever looks begins a new epoch whenever the counter of the old one is at zero: the
- * other one can only fall from then on, however long reads take and overlap. The counters are
- * spread by thread.
+ * <p>Point reads do not pin their view, because all threads would contend on one counter. Closing
+ * an arena under a reader is memory-safe, but the JVM would throw in the reader and set its
+ * interrupt flag.
+ *
+ * <p>The scheme is sleepable RCU (McKenney, "Sleepable Read-Copy Update", 2006). There are two
+ * counters, each striped by thread. A reader increments the counter of the current epoch before it
+ * takes the view. So once both counters have been seen at zero after an object left the view, no
+ * reader can still be using it. The waiting thread starts a new epoch whenever the previous epoch's
+ * counter is zero. The other counter then only falls, however long reads take and overlap.
  */
 public final class PointReads {
 
     private static final int STRIPES = 64;
 
-    /** In longs: two cache lines, since they are fetched in pairs. */
+    /** The stripe size in longs: two cache lines, because they are fetched in pairs. */
     private static final int STRIPE_LONGS = 16;
 
-    /** Between the two counters of a stripe, in longs. */
+    /** The distance between the two counters of a stripe, in longs. */
     private static final int EPOCH_LONGS = 8;
 
     private static final int CHECKS = 40;
@@ -36,11 +37,11 @@ public final class PointReads {
 
     private volatile int epoch;
 
-    // Guarded by this: numbers that order tickets and looks.
+    // A logical clock that orders tickets and observations of zero. Guarded by this.
     private long last;
     private final long[] seenEmpty = new long[2];
 
-    /** Begins a read, before the view is taken; returns what {@link #end} wants. */
+    /** Registers a read and returns the token for {@link #end}. Call it before taking the view. */
     int begin() {
         int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
         int counter = stripe * STRIPE_LONGS + (epoch & 1) * EPOCH_LONGS;
@@ -52,14 +53,14 @@ public final class PointReads {
         COUNT.getAndAdd(counts, counter, -1L);
     }
 
-    /** Returns a ticket for {@link #await}: it stands for the reads that have begun by now. */
+    /** Returns a ticket for {@link #await} that covers all reads begun so far. */
     public synchronized long ticket() {
         return ++last;
     }
 
     /**
-     * Waits until all reads of a ticket have ended, but only a little: some milliseconds. Returns
-     * false if one has not ended by then; a later call goes on where this one was.
+     * Waits a few milliseconds at most for all reads of a ticket to end. Returns false if one is
+     * still running; a later call resumes the wait.
      */
     public synchronized boolean await(long ticket) {
         for (int i = 0; i < CHECKS; i++) {
@@ -72,7 +73,7 @@ public final class PointReads {
         return false;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // by one at a time; readers only read it
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the monitor; readers only read it
     private void look() {
         int present = epoch & 1;
         if (isEmpty(present)) {

@@ -25,17 +25,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds values: asks the indexes, the newest first, where the newest visible operation on a key is,
- * and reads it there. A read never waits for a writer. It takes a lock only to build or extend a
+ * The entry point for gets, multi-gets and scans. A get searches the memtables and then the sorted
+ * runs, newest first, for the newest visible operation on the key, and reads it in place.
+ * Thread-safe. A read never waits for a writer. It takes a lock only to build or extend a
  * memtable's index of key order, range deletions or old versions.
  *
- * <p>The first index that knows the key decides, because all that it holds of a key is newer than
- * what the indexes after it do. A range deletion there that is newer than what was found, or that
- * covers the key where nothing was found, decides too: the key is absent.
+ * <p>The search stops at the first memtable or run with a visible version of the key, because all
+ * its versions are newer than those in later sources. The key is absent if a range deletion in a
+ * source covers it and that source has no newer version.
  */
 public final class ReadPath {
 
-    /** As a sequence number: whatever is visible at the time of the read. */
+    /** A sentinel sequence number: the newest one that is visible at the time of the read. */
     public static final long LATEST = Long.MAX_VALUE;
 
     private final ReadState state;
@@ -81,18 +82,21 @@ public final class ReadPath {
         this.fork = fork;
     }
 
-    /** Returns a path for a snapshot or transaction, which has its own hints. */
+    /** Returns a read path that uses the skip hints of a snapshot or transaction. */
     public ReadPath with(SkipHints hints) {
         return new ReadPath(this, state, hints);
     }
 
-    /** Keeps a view for whoever reads at an older number, while others may replace it. */
+    /**
+     * Pins the current view for a snapshot or transaction of a read-only store, whose refresh
+     * replaces the view without regard to snapshots.
+     */
     public final class PinnedView implements AutoCloseable {
 
         private final View view = state.pin();
         private final ReadPath path = new ReadPath(ReadPath.this, state.stayingAt(view), null);
 
-        /** Returns what reads there. */
+        /** Returns a read path that always uses the pinned view. */
         public ReadPath path() {
             return path;
         }
@@ -114,7 +118,7 @@ public final class ReadPath {
     /**
      * Returns a copy of the value that a key had at a sequence number, or null.
      *
-     * @param sequence of a snapshot that is open, or {@link #LATEST}
+     * @param sequence the sequence number of an open snapshot, or {@link #LATEST}
      */
     public byte @Nullable [] get(int bucket, byte[] key, long sequence) {
         int measured = gets.next();
@@ -152,7 +156,7 @@ public final class ReadPath {
         }
     }
 
-    /** Returns the entry that a key has now, or null. */
+    /** Returns the current entry of a key, or null. */
     public @Nullable Entry entry(int bucket, byte[] key) {
         health.checkOpen();
         long hash = KeyHash.of(hashSeed, bucket, key);
@@ -176,7 +180,10 @@ public final class ReadPath {
         }
     }
 
-    /** Returns copies of the values that several keys had at one moment, null for absent ones. */
+    /**
+     * Returns copies of the values of several keys at one sequence number, with null for absent
+     * keys.
+     */
     public List<byte @Nullable []> getAll(int bucket, List<byte[]> keys, long sequence) {
         int measured = keys.isEmpty() ? 0 : gets.next();
         if (measured == 0) {
@@ -233,9 +240,9 @@ public final class ReadPath {
     }
 
     /**
-     * Does the same as of a given time, for a transaction.
+     * Applies a function to a key's value, with expiry evaluated at a given time. For transactions.
      *
-     * @param reads takes note of when the value expires, or null
+     * @param reads records the value's expiry; may be null
      */
     public <R extends @Nullable Object> @Nullable R read(
             int bucket,
@@ -249,7 +256,7 @@ public final class ReadPath {
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("read");
         long began = measured == 0 ? 0 : System.nanoTime();
         long hash = KeyHash.of(hashSeed, bucket, key);
-        View view = state.pin(); // the function runs once, and nothing may go away under it
+        View view = state.pin(); // the function runs once and needs the mapping throughout
         try {
             Operation found = find(view, hash, bucket, key, sequence);
             MemorySegment value = null;
@@ -259,7 +266,7 @@ public final class ReadPath {
                     reads.expiresAt(found.expiryMillis());
                 }
             }
-            settle(view); // before the function, which may do anything with it
+            settle(view); // before the function, which may have side effects
             if (measured != 0) {
                 gets.ended(measured, began);
                 event.ended(value == null ? 0 : value.byteSize(), 0);
@@ -295,7 +302,7 @@ public final class ReadPath {
                 : Bytes.copy(found.bytes(), found.valueOffset(), found.valueBytes());
     }
 
-    /** After the view, see {@link ReadState}. */
+    /** Resolves {@link #LATEST}. Call it after taking the view, see {@link ReadState}. */
     private long visible(long sequence) {
         return sequence == LATEST ? state.visibleSequence() : sequence;
     }
@@ -310,7 +317,7 @@ public final class ReadPath {
             View view, long hash, int bucket, byte[] key, long sequence) {
         for (Memtable memtable : view.memtables) {
             if (memtable.entries() == 0) {
-                continue; // its segment was just begun
+                continue; // its segment is new
             }
             if (memtable.hasRangeDeletions()) {
                 long found = memtable.findSequence(hash, bucket, key, sequence);
@@ -372,15 +379,15 @@ public final class ReadPath {
         return scan(keys, range.limit(), sequence, clock.millis(), Overlay.NONE);
     }
 
-    /** Does the same as of a given time, for a transaction. */
+    /** Returns a cursor that evaluates expiry at a given time. For transactions. */
     public StoreCursor scan(
             KeyRange keys, long limit, long sequence, long nowMillis, Overlay overlay) {
         return scan(keys, limit, sequence, nowMillis, overlay, leaks);
     }
 
     /**
-     * Returns a cursor over the present entries of a range that its caller closes for certain, and
-     * soon.
+     * Returns a cursor over the current entries of a range, without leak tracking. The caller must
+     * close it promptly.
      */
     public StoreCursor glance(int bucket, Range range) {
         KeyRange keys = KeyRange.of(bucket, range);
@@ -390,9 +397,9 @@ public final class ReadPath {
     /**
      * Opens a cursor.
      *
-     * <p>This method is long on purpose. The JVM's compiler takes no method of more than 325 bytes
-     * into its callers. Else it would put all of this into each method of a user that scans, and
-     * need seconds for each.
+     * <p>This method is deliberately long: the JIT compiler does not inline methods of more than
+     * 325 bytes. Otherwise it would inline all of this into every user method that scans, and take
+     * seconds to compile each.
      */
     private StoreCursor scan(
             KeyRange keys,
@@ -454,7 +461,7 @@ public final class ReadPath {
         }
     }
 
-    /** Returns about how many entries a range has now. */
+    /** Estimates the current number of entries in a range. */
     public long estimateCount(int bucket, Range range) {
         health.checkOpen();
         View view = state.pin();

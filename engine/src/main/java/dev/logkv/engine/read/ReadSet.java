@@ -11,9 +11,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * What a transaction has read: keys, ranges of keys with all their gaps, and when the first of the
- * values that it saw expires. Whoever changes any of it conflicts with the transaction. For one
- * thread at a time.
+ * The read set of a transaction: the keys and whole key ranges that it has read, and the earliest
+ * expiry among the values it saw. A write to any of it conflicts with the transaction, including an
+ * insert into a scanned range. Not thread-safe.
  */
 public final class ReadSet {
 
@@ -22,22 +22,24 @@ public final class ReadSet {
     private final JoinedRanges ranges = new JoinedRanges();
     private long expiryMillis = Operation.NEVER;
 
-    /** Adds a key, which may be absent from the store. Its bytes must not change any more. */
+    /**
+     * Adds a key, which may be absent from the store. Its bytes must not be modified afterwards.
+     */
     public void add(BucketKey key) {
         keys.add(key);
     }
 
-    /** Adds all places from one to another, the second exclusive. */
+    /** Adds a key range; {@code to} is exclusive. */
     public void add(BucketKey from, BucketKey to) {
         ranges.add(from, to);
     }
 
-    /** Takes note of when a value expires that was read. */
+    /** Records the expiry of a value that was read. */
     public void expiresAt(long millis) {
         expiryMillis = Math.min(expiryMillis, millis);
     }
 
-    /** Returns when the first value expires that was read, or {@link Operation#NEVER}. */
+    /** Returns the earliest expiry of the values read, or {@link Operation#NEVER}. */
     public long expiryMillis() {
         return expiryMillis;
     }
@@ -55,7 +57,7 @@ public final class ReadSet {
         return ranges;
     }
 
-    /** Returns whether an operation changes anything of this. */
+    /** Returns whether an operation affects a key or range in this set. */
     boolean isChangedBy(Operation operation) {
         if (operation.kind() != OperationKind.DELETE_RANGE) {
             return contains(BucketKey.of(operation));
@@ -64,19 +66,19 @@ public final class ReadSet {
         return overlaps(deletion.from(), deletion.to());
     }
 
-    /** Returns whether a key was read, or lies in a range that was. */
+    /** Returns whether a key was read, individually or as part of a range. */
     public boolean contains(BucketKey key) {
         return keys.contains(key) || ranges.contains(key);
     }
 
-    /** Returns whether any of these keys was read, or lies in a range that was. */
+    /** Returns whether any of the keys was read, individually or as part of a range. */
     public boolean containsAny(Collection<BucketKey> written) {
         return (ranges.isEmpty() && keys.size() < written.size())
                 ? keys.stream().anyMatch(written::contains)
                 : written.stream().anyMatch(this::contains);
     }
 
-    /** Returns whether anything was read in one of some ranges. */
+    /** Returns whether this set overlaps any of the ranges. */
     public boolean overlapsAny(JoinedRanges written) {
         for (Map.Entry<BucketKey, BucketKey> range : written.all()) {
             if (overlaps(range.getKey(), range.getValue())) {
@@ -86,7 +88,7 @@ public final class ReadSet {
         return false;
     }
 
-    /** Returns whether anything was read between two places, the second exclusive. */
+    /** Returns whether this set overlaps a range; {@code to} is exclusive. */
     private boolean overlaps(BucketKey from, BucketKey to) {
         BucketKey key = keys.ceiling(from);
         return (key != null && key.compareTo(to) < 0) || ranges.containsAny(from, to);

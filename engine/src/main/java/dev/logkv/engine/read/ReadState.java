@@ -11,15 +11,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What writers, flushes and merges publish and readers take without a lock: the view, and the
- * newest visible sequence number.
+ * The current view and the newest visible sequence number of a store. Writers, flushes and
+ * compactions publish them, and readers load them without a lock. Thread-safe.
  *
- * <p>A reader takes the view first and the sequence number then, and sees the operations of that
- * view up to that number. This is what the store held at a moment between the two: if the view was
- * replaced in between, the moment when it was. The other order would be wrong: between the two, a
- * merge may drop versions that were overwritten up to the number that is visible when the merge
- * begins, and a reader with a lower number would miss them in the newer view. Only a {@linkplain
- * Snapshots snapshot} reads at a lower number, and merges know of it.
+ * <p>A reader must load the view first and the sequence number second. It then sees the view's
+ * operations up to that number, which is the store's state at some instant between the two loads.
+ * If the view was replaced in between, it is the instant of the replacement.
+ *
+ * <p>The opposite order is wrong. A compaction may drop versions that were overwritten at or before
+ * the sequence number that is visible when it starts, and a reader with a lower number would miss
+ * them in the newer view. Only a {@linkplain Snapshots snapshot} reads at a lower number, and
+ * compactions respect snapshots.
  */
 public final class ReadState {
 
@@ -45,11 +47,13 @@ public final class ReadState {
 
     private final Signal unpinned;
 
-    /** Whose view this one has for ever, or null. */
+    /** The state that owns the view if this one is frozen by {@link #stayingAt}; otherwise null. */
     private final @Nullable ReadState origin;
 
     /**
-     * @param unpinned sent when a view that was replaced is not pinned any more
+     * Creates the state of a store.
+     *
+     * @param unpinned sent when a replaced view loses its last pin
      */
     public ReadState(View view, long visibleSequence, Signal unpinned) {
         this(view, visibleSequence, unpinned, null);
@@ -64,9 +68,9 @@ public final class ReadState {
     }
 
     /**
-     * Returns a state that stays as it is, for whoever keeps a view pinned.
+     * Returns a frozen state that always has the given view.
      *
-     * @param pinned a view of this
+     * @param pinned a view of this state, which the caller keeps pinned
      */
     ReadState stayingAt(View pinned) {
         return new ReadState(pinned, visibleSequence(), unpinned, this);
@@ -76,7 +80,7 @@ public final class ReadState {
         return view;
     }
 
-    /** Replaces the view by one that is made from it. */
+    /** Atomically replaces the view by one that is derived from it. */
     public void update(UnaryOperator<View> change) {
         View replaced;
         synchronized (this) {
@@ -88,7 +92,7 @@ public final class ReadState {
         unpin(replaced);
     }
 
-    /** Returns the present view, pinned; {@link #unpin} must follow. */
+    /** Pins and returns the current view. The caller must {@link #unpin} it. */
     public View pin() {
         View present = view;
         while (!present.tryPin()) {
@@ -110,7 +114,7 @@ public final class ReadState {
         }
     }
 
-    /** Returns every view that somebody may be reading, the present one included. */
+    /** Returns the current view and all replaced views that are still pinned. */
     public synchronized List<View> liveViews() {
         List<View> live = new ArrayList<>(pinned);
         live.add(view);
@@ -121,7 +125,7 @@ public final class ReadState {
         return (long) VISIBLE.getAcquire(this);
     }
 
-    /** Makes all operations up to a sequence number visible. Under the write lock. */
+    /** Makes all operations up to a sequence number visible. The caller holds the write lock. */
     public void publish(long sequence) {
         VISIBLE.setRelease(this, sequence);
     }

@@ -8,9 +8,9 @@ import dev.logkv.engine.entry.RangeDeletions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the range deletions of a view to one scan. They are searched when a key needs them, and
- * the answer is reused as far as it holds. Sources are numbered newest first: memtables, then runs.
- * Not thread-safe.
+ * Decides which entries of one scan are covered by range tombstones. The view's range deletions are
+ * searched on demand, and each answer is reused for as many keys as it holds. Sources are numbered
+ * newest first: memtables, then sorted runs. Not thread-safe.
  */
 final class ScanDeletions {
 
@@ -31,7 +31,7 @@ final class ScanDeletions {
         this.reversed = reversed;
     }
 
-    /** Returns the answer that hides an operation, or null if no range deletion does. */
+    /** Returns the query result if a range deletion covers an operation, otherwise null. */
     @Nullable CoverQuery hiding(Operation operation, long sequence) {
         CoverQuery query = last;
         if (query == null || !query.decides(operation, sequence)) {

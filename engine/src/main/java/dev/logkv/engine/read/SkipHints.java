@@ -4,12 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Gap}s that scans have found, kept in memory so that later scans skip them.
- * Thread-safe.
+ * An in-memory cache of key ranges without live keys ({@link Gap}s), which lets later scans skip
+ * long sequences of tombstones and expired entries. Thread-safe.
  *
- * <p>A reader takes the gaps before its view and sequence number, so that none is newer than what
- * it reads. A snapshot or transaction therefore has a {@linkplain #fork fork}: the gaps that were
- * known when it began, and those that it finds itself.
+ * <p>A reader takes the gaps before its view and sequence number, so that no gap is newer than the
+ * state it reads. A snapshot or transaction therefore has a {@linkplain #fork fork}: the gaps that
+ * were known when it began, and those that it finds itself.
  */
 public final class SkipHints {
 
@@ -21,12 +21,12 @@ public final class SkipHints {
     /** The store's hints if this is a fork, else null. */
     private final @Nullable SkipHints origin;
 
-    /** What all open forks have added. */
+    /** The bytes that all open forks have added. */
     private final AtomicLong forkBytes;
 
     private volatile Gaps gaps;
 
-    // Of a fork; guarded by this.
+    // The bytes that this fork has added. Guarded by this.
     private long addedBytes;
     private boolean isClosed;
 
@@ -41,7 +41,7 @@ public final class SkipHints {
         this.gaps = gaps;
     }
 
-    /** Returns hints for a reader that stays at the present state. It must {@link #close} them. */
+    /** Returns hints for a snapshot or transaction that begins now. It must {@link #close} them. */
     public SkipHints fork() {
         return new SkipHints(bytesMax, this, forkBytes, gaps);
     }

@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequence numbers at which snapshots are open, those of transactions too. A flush or a merge
- * asks for them before it begins and keeps what can be seen there; a snapshot that is taken later
- * is at the number that is visible then, or above it. Both happen under the same lock, so that none
- * falls in between.
+ * The registry of open snapshots, including those of transactions. Thread-safe.
+ *
+ * <p>A flush or compaction fetches their sequence numbers before it starts, and keeps every version
+ * that is visible at one of them. A snapshot that is taken later reads at or above the sequence
+ * number that was visible at the fetch. Both actions take the same lock, so no snapshot is missed.
  */
 public final class Snapshots {
 
@@ -17,12 +18,12 @@ public final class Snapshots {
 
     // Guarded by this.
 
-    /** The ends of a list of those that are open, in the order in which they were taken. */
+    /** The ends of the linked list of open snapshots, in creation order. */
     private @Nullable Held oldest;
 
     private @Nullable Held newest;
 
-    /** How often somebody has asked for the numbers. */
+    /** The number of calls to {@link #sequences}. */
     private long asked;
 
     private Runnable letGo = () -> {};
@@ -31,7 +32,7 @@ public final class Snapshots {
         this.state = state;
     }
 
-    /** A snapshot that is open. */
+    /** An open snapshot. */
     public static final class Held {
 
         private static final long NO_TIME = Long.MAX_VALUE;
@@ -39,7 +40,7 @@ public final class Snapshots {
         private final long sequence;
         private final long millis;
 
-        // Guarded by the snapshots.
+        // Guarded by the enclosing {@code Snapshots}.
         private final long asked;
         private @Nullable Held older;
         private @Nullable Held newer;
@@ -51,15 +52,15 @@ public final class Snapshots {
             this.older = older;
         }
 
-        /** Returns the number that was visible when it was taken. */
+        /** Returns the sequence number that was visible when the snapshot was taken. */
         public long sequence() {
             return sequence;
         }
 
         /**
-         * Returns when a transaction has begun: what had expired by then it does not see. It is a
-         * little earlier than the sequence number: what was gone at the time was gone at the
-         * number.
+         * Returns the start time of a transaction, which does not see entries that had expired by
+         * then. The clock is read just before the sequence number, so those entries had also
+         * expired when that number was taken.
          */
         public long millis() {
             return millis;
@@ -67,14 +68,14 @@ public final class Snapshots {
     }
 
     /**
-     * Connects what is told when the oldest snapshot is gone, and a merge may have kept something
-     * for it. Called by whoever closes a snapshot, so it has to be cheap.
+     * Sets the listener for the release of the oldest snapshot, if a flush or compaction may have
+     * kept data for it. It runs on the thread that closes the snapshot, so it must be cheap.
      */
     public synchronized void onLetGo(Runnable letGo) {
         this.letGo = letGo;
     }
 
-    /** Takes a snapshot at the present moment, to be {@linkplain #release released}. */
+    /** Takes a snapshot of the current state. The caller must {@link #release} it. */
     public synchronized Held take() {
         return hold(Held.NO_TIME);
     }
@@ -95,7 +96,7 @@ public final class Snapshots {
         return held;
     }
 
-    /** Lets go of a snapshot. Once. */
+    /** Releases a snapshot. Call it only once for each. */
     public void release(Held held) {
         Runnable tell;
         synchronized (this) {
@@ -120,8 +121,8 @@ public final class Snapshots {
     }
 
     /**
-     * Returns the sequence numbers that readers may read at from now on: those of the snapshots,
-     * ascending, and the newest visible one last.
+     * Returns the sequence numbers at which readers may read from now on: those of the open
+     * snapshots in ascending order, and finally the newest visible one.
      */
     public synchronized long[] sequences() {
         asked++;
@@ -139,8 +140,8 @@ public final class Snapshots {
     }
 
     /**
-     * Returns the time by which something must have expired for merges to drop it: the present one,
-     * or when the oldest open transaction began.
+     * Returns the time by which an entry must have expired for compactions to drop it: the current
+     * time, or the start of the oldest open transaction if that is earlier.
      */
     public synchronized long expiryMillis(InstantSource clock) {
         long earliest = clock.millis();

@@ -14,15 +14,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public cursor over {@link LiveEntries}. It adds the limit, access to values, measurements,
- * and checks for misuse and for unreadable files.
+ * The implementation of the public {@link Cursor}. It wraps {@link LiveEntries} and adds the limit,
+ * value access, latency metrics, and checks for misuse and unreadable files. Not thread-safe;
+ * overlapping calls are detected and fail.
  */
 public final class StoreCursor implements Cursor {
 
-    /** As {@link Leaks} calls it. */
+    /** The kind under which {@link Leaks} tracks cursors. */
     public static final String KIND = "cursor";
 
-    /** One in so many steps is measured, besides the first: a step may take only 30 ns. */
+    /** The first step and one in this many are timed, because a step is too short to time each. */
     private static final int STEPS_MEASURED = 256;
 
     private final LiveEntries entries;
@@ -32,18 +33,18 @@ public final class StoreCursor implements Cursor {
     private final Runnable release;
     private final OverlapGuard guard = new OverlapGuard(KIND);
 
-    /** The entry that this cursor is at. */
+    /** The current entry. */
     private final Operation current;
 
     private long left;
 
-    /** For how many scans the first step is measured; 0 after it. */
+    /** The sampling weight of this scan; 0 if it is not sampled, and after its first step. */
     private int measured;
 
-    /** How long it took to open this, if the first step is measured, in nanoseconds. */
+    /** The time taken to open this cursor, in nanoseconds, if the scan is sampled. */
     private final long openNanos;
 
-    /** The next step to be measured, counted from the present one. */
+    /** The number of steps until the next timed one. */
     private int toMeasured;
 
     private boolean atEntry;
@@ -54,17 +55,19 @@ public final class StoreCursor implements Cursor {
     private boolean isLent;
 
     /**
-     * Why a move has failed. The sources may stand anywhere since, so that a later move could leave
-     * out entries.
+     * The failure of an earlier move, which every later move rethrows. The positions of the sources
+     * are undefined after it, so continuing could omit entries.
      */
     private @Nullable Throwable failure;
 
     /**
-     * @param values what separated values lie in
-     * @param leaks looks after cursors that nobody closes, or null if this is not one of them
-     * @param measured for how many scans this one is measured; 0 if it is not
-     * @param beganNanos when it began, if it is
-     * @param unpin lets go of what the entries lie in
+     * Creates a cursor.
+     *
+     * @param values the value segments that contain separated values
+     * @param leaks the leak tracker, or null if this cursor is not tracked
+     * @param measured the sampling weight of this scan, or 0 if it is not sampled
+     * @param beganNanos the start time of a sampled scan
+     * @param unpin releases the view that contains the entries
      */
     StoreCursor(
             LiveEntries entries,
@@ -136,7 +139,7 @@ public final class StoreCursor implements Cursor {
             failure = explained;
             throw explained;
         } finally {
-            Reference.reachabilityFence(this); // or it could be found forgotten while it moves
+            Reference.reachabilityFence(this); // or it could be reported as leaked mid-move
         }
         if (atEntry) {
             left--;
@@ -181,7 +184,7 @@ public final class StoreCursor implements Cursor {
         return instantOf(expiryMillis());
     }
 
-    /** Returns a time of expiry as users see it. */
+    /** Converts an expiry time to its API form, which is null for no expiry. */
     public static @Nullable Instant instantOf(long expiryMillis) {
         return expiryMillis == Operation.NEVER ? null : Instant.ofEpochMilli(expiryMillis);
     }
@@ -262,7 +265,7 @@ public final class StoreCursor implements Cursor {
         }
     }
 
-    /** Returns what a cursor throws that is asked for an entry where there is none. */
+    /** Returns the exception for reading a cursor that is not positioned at an entry. */
     public static IllegalStateException notAtEntry() {
         return new IllegalStateException(
                 "the cursor is not at an entry: call next(), and read only if it returns true");

@@ -18,19 +18,19 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open tables of one run, and which of them a key is in. A table begins where its version says,
- * which may be after its first key. Immutable.
+ * The open tables of one sorted run, with a binary search from a key to its table. A table's range
+ * starts where the version says, which may be after its first stored key. Immutable.
  */
 public final class TableRun {
 
-    /** So many operations tell how many of a part of a table are deletions. */
+    /** The number of operations sampled to estimate the share of tombstones in part of a table. */
     private static final int SAMPLES = 256;
 
     private final Table[] tables;
     private final BucketKey[] firsts;
 
-    // The buckets, and the first bytes of the first keys as numbers, each in one place: most
-    // searches need no more.
+    // The bucket and the numeric prefix of each table's first key, in dense arrays. Most searches
+    // need nothing else.
     private final int[] buckets;
     private final long[] prefixes;
 
@@ -44,8 +44,10 @@ public final class TableRun {
     private final long[] originalSequences;
 
     /**
-     * @param open returns the table of a number
-     * @param zeroedUpTo returns, for a table's number, the newest sequence number that a flush or
+     * Creates the open form of a run.
+     *
+     * @param open maps a table number to the open table
+     * @param zeroedUpTo maps a table number to the newest sequence number that a flush or
      *     compaction may have replaced by 0
      */
     public TableRun(Run run, LongFunction<Table> open, LongUnaryOperator zeroedUpTo) {
@@ -168,7 +170,8 @@ public final class TableRun {
     }
 
     /**
-     * Returns about how many entries a range has, less what its deletions remove from older runs.
+     * Estimates the entries in a range, minus those that this run's tombstones remove from older
+     * runs.
      */
     double estimateLive(BucketKey from, BucketKey to) {
         double sum = 0;
@@ -179,7 +182,9 @@ public final class TableRun {
         return sum;
     }
 
-    /** The deletions may all be in another part of a table, so a part is looked into. */
+    /**
+     * Samples a table that is only partly in the range, because its tombstones may be elsewhere.
+     */
     private static double liveShare(Table table, BucketKey from, BucketKey to) {
         TableProperties properties = table.properties();
         if (properties.tombstones() == 0 || from.compareTo(properties.last()) > 0) {
@@ -199,20 +204,20 @@ public final class TableRun {
     }
 
     /**
-     * Returns how many tables begin before a place.
+     * Returns the number of tables that start before a key.
      *
-     * @param from how many of them are known to, at least
+     * @param from a known lower bound of the result
      */
     int countBefore(BucketKey place, int from) {
         return count(place, from, false);
     }
 
-    /** Returns the index of the last table that begins at or before a place, or 0. */
+    /** Returns the index of the last table that starts at or before a key, or 0. */
     int indexFor(BucketKey place) {
         return Math.max(0, count(place, 0, true) - 1);
     }
 
-    /** Returns how many tables begin before a place, or before or at it. */
+    /** Returns the number of tables that start before a key, or also at it if {@code orAt}. */
     private int count(BucketKey place, int from, boolean orAt) {
         int low = from;
         int high = tables.length;
@@ -236,7 +241,7 @@ public final class TableRun {
         return tables[index];
     }
 
-    /** Returns where a table begins in this run. */
+    /** Returns the key at which a table starts in this run. */
     BucketKey first(int index) {
         return firsts[index];
     }

@@ -14,12 +14,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the tables of one run, one after the other; opens each when it gets there.
+ * A concatenating cursor over the tables of one sorted run. It opens each table's cursor when it
+ * reaches that table. Not thread-safe.
  *
  * <p>A corrupt block is skipped if it is outside the range, or if newer range deletions cover it.
- * Otherwise the scan must fail, but not before it gets there, and a merging cursor reads ahead in
- * every source. So this cursor first returns a <i>barrier</i>: a tombstone, newer than everything,
- * at the near end of the block's key range. Moving past the barrier throws.
+ * Otherwise the scan must fail, but not before it reaches the block, although a merging cursor
+ * reads ahead in every source. So this cursor first returns a <i>barrier</i>: a tombstone, newer
+ * than everything, at the near end of the block's key range. Moving past the barrier throws.
  */
 final class TableRunCursor implements SkippingCursor {
 
@@ -34,7 +35,7 @@ final class TableRunCursor implements SkippingCursor {
 
     private BucketKey to;
 
-    /** The tables that are left to be opened. */
+    /** The index range of the tables that have not been opened yet. */
     private int begin;
 
     private int end;
@@ -46,7 +47,7 @@ final class TableRunCursor implements SkippingCursor {
     private @Nullable Barrier barrier;
 
     /**
-     * Makes a cursor over all operations between two places, whatever their sequence numbers.
+     * Creates a cursor over all operations in a key range, regardless of their sequence numbers.
      *
      * @param isHidden whether newer range deletions hide a whole span from the reader
      */
@@ -178,8 +179,8 @@ final class TableRunCursor implements SkippingCursor {
     }
 
     /**
-     * Returns the inclusive upper bound of what is corrupt. A reversed scan may have seen older
-     * versions of that key already, and must not decide on it.
+     * Returns the inclusive upper bound of the corrupt range. A reverse scan may already have seen
+     * older versions of that key, and must not resolve the key from them.
      */
     private BucketKey lastKey(Table table) {
         BucketKey last = table.properties().last();

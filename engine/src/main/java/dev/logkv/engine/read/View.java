@@ -17,23 +17,23 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a read looks at: the memtables of a store and its tables, the newest first. Immutable but
- * for its pins.
+ * The immutable set of memtables and sorted runs that a read uses, newest first, like RocksDB's
+ * {@code SuperVersion}. Only its pin count changes.
  *
- * <p>Whoever stays long, a cursor or a function that is given a value in place, pins the view, and
- * then nothing in it is released. {@link PointReads} are counted instead.
+ * <p>A long-lived reader, such as a cursor or a zero-copy read, pins the view so that nothing in it
+ * is released. {@link PointReads} are counted instead.
  */
 public final class View {
 
     final Memtable[] memtables;
 
-    /** What the memtables are indexes over, in the same order. */
+    /** The log segment of each memtable, in the same order. */
     private final Segment[] segments;
 
     private final Version version;
     final TableRun[] runs;
 
-    /** What the tables point to. */
+    /** The value segments that the tables point to. */
     final ValueSegments values;
 
     /** Shared with the store's earlier and later views. */
@@ -42,7 +42,7 @@ public final class View {
     /** Null in a writable store. */
     final @Nullable RecycleGuard guard;
 
-    /** How many hold this view: whoever pinned it, and the store while it is the present one. */
+    /** The reference count: one per pin, plus one while this is the store's current view. */
     private final AtomicInteger pins = new AtomicInteger(1);
 
     public View(
@@ -61,7 +61,7 @@ public final class View {
         this.guard = values.guard();
     }
 
-    /** Returns this view with another active segment, and the index over it. */
+    /** Returns a copy of this view with a new active segment and memtable. */
     public View withActive(Segment segment, Memtable memtable) {
         int count = memtables.length;
         Memtable[] moreMemtables = new Memtable[count + 1];
@@ -84,8 +84,9 @@ public final class View {
     }
 
     /**
-     * Returns this view with other tables, and without the segments that those have made needless.
-     * The active one stays: after a bulk load the log is about to go on in the next one.
+     * Returns a copy of this view with the tables of a new version, and without the segments that
+     * the version has flushed. The active segment always stays, even after a bulk load, when the
+     * log is about to roll.
      */
     public View withTables(Version version, TableRun[] runs, ValueSegments values) {
         int kept = memtables.length;
@@ -101,12 +102,12 @@ public final class View {
                 hints);
     }
 
-    /** Not copied; not to be changed. */
+    /** Returns the internal array, which must not be modified. */
     public Memtable[] memtables() {
         return memtables;
     }
 
-    /** Not copied; not to be changed. */
+    /** Returns the internal array, which must not be modified. */
     public Segment[] segments() {
         return segments;
     }
@@ -115,7 +116,7 @@ public final class View {
         return version;
     }
 
-    /** Returns the open tables of the version, by their numbers. */
+    /** Returns a lookup from table number to open table. */
     public LongFunction<Table> tables() {
         Map<Long, Table> tables = new HashMap<>();
         for (TableRun run : runs) {
@@ -135,7 +136,7 @@ public final class View {
         return memtables.length > 1;
     }
 
-    /** Returns the segment of the log with a number. */
+    /** Returns the log segment with the given number. */
     public Segment segment(long number) {
         return Arrays.stream(segments)
                 .filter(segment -> segment.header().number() == number)
@@ -151,7 +152,7 @@ public final class View {
         return segments[segments.length - 1];
     }
 
-    /** Returns the segment with which the log goes on after the oldest one, which is sealed. */
+    /** Returns the successor of the oldest segment, which must be sealed. */
     public Segment segmentAfterOldest() {
         return segments[segments.length - 2];
     }
@@ -193,7 +194,7 @@ public final class View {
         return List.of(segments).contains(segment);
     }
 
-    /** Returns whether somebody may read values in a segment, or its log. */
+    /** Returns whether this view contains a segment, as a value segment or as part of the log. */
     public boolean holds(ValueSegment segment) {
         return values.holds(segment)
                 || Arrays.stream(segments)
@@ -209,7 +210,7 @@ public final class View {
         return false;
     }
 
-    /** Keeps everything in this view, unless it is too late for that. */
+    /** Pins this view, or returns false if its last pin is already gone. */
     boolean tryPin() {
         int present = pins.get();
         while (present > 0) {
@@ -221,7 +222,7 @@ public final class View {
         return false;
     }
 
-    /** Lets go of this view; returns whether nobody holds it any more. */
+    /** Releases one pin, and returns whether it was the last. */
     boolean unpin() {
         return pins.decrementAndGet() == 0;
     }

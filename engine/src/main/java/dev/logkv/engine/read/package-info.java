@@ -1,6 +1,11 @@
 /**
- * How values are found: what readers see of the store at a moment, point reads, cursors and
- * snapshots. No reader takes a lock.
+ * The read path: point reads, multi-gets, scans and snapshots over the memtables and sorted runs of
+ * a store. Start with {@link dev.logkv.engine.read.ReadPath}, which searches the immutable {@link
+ * dev.logkv.engine.read.View} that {@link dev.logkv.engine.read.ReadState} publishes. The package
+ * also has the read sets and conflict checks of transactions, skip hints, and the store's closed or
+ * read-only status.
+ *
+ * <p>Reads run on the caller's thread and never take the write lock. Cursors are not thread-safe.
  */
 @NullMarked
 package dev.logkv.engine.read;

@@ -6,22 +6,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands things to code of the user, one at a time and in order, on a thread that does nothing else.
- * Such code may wait for whoever sends, for a lock or a class that he has, or may never return; so
- * nobody who sends waits for it.
+ * Delivers items to a user callback, one at a time and in order, on a dedicated thread. Senders
+ * never wait for the callback, because it may need a lock or a class initialization that the sender
+ * holds, or may never return.
  *
- * <p>There is a thread only while there is something to hand over. Each thread sees what the code
- * did on the one before. May be used by many threads, the receiver's own too.
+ * <p>The thread exists only while items are queued. Each delivery happens-before the next, even on
+ * a new thread. Thread-safe; the callback itself may also send.
  */
 final class CallbackDispatcher<T> {
 
-    /** So many wait at most: whoever is further behind does not read them any more. */
+    /** The queue capacity. Further items are dropped. */
     static final int WAITING_MAX = 1_000;
 
     private final Scheduler scheduler;
     private final String name;
     private final Consumer<? super T> receiver;
-    private final Runnable round = this::deliver; // made here: there may be no memory later
+    private final Runnable round = this::deliver; // preallocated: memory may run out later
 
     // Guarded by this.
     private final Queue<T> waiting = new ArrayDeque<>();
@@ -30,8 +30,10 @@ final class CallbackDispatcher<T> {
     private long dropped;
 
     /**
-     * @param name of the thread
-     * @param receiver what it throws is ignored, so it tells of it itself
+     * Creates a dispatcher.
+     *
+     * @param name the thread name
+     * @param receiver the callback; its exceptions are ignored, so it must report them itself
      */
     CallbackDispatcher(Scheduler scheduler, String name, Consumer<? super T> receiver) {
         this.scheduler = scheduler;
@@ -40,9 +42,9 @@ final class CallbackDispatcher<T> {
     }
 
     /**
-     * Takes something to hand over. Never throws, and never waits for the receiver.
+     * Queues an item. Never throws, and never waits for the receiver.
      *
-     * @return whether it was taken; if not, it is counted as dropped
+     * @return whether the item was queued; if not, it is counted as dropped
      */
     synchronized boolean send(T thing) {
         if (waiting.size() >= WAITING_MAX) {
@@ -59,16 +61,16 @@ final class CallbackDispatcher<T> {
         return true;
     }
 
-    /** Returns how many things were not taken. */
+    /** Returns the number of dropped items. */
     synchronized long dropped() {
         return dropped;
     }
 
     /**
-     * Waits until everything that was sent before is handed over, but not longer than told, and not
-     * at all if the receiver itself calls this.
+     * Waits up to a timeout until all previously sent items are delivered. Does not wait if the
+     * receiver itself calls it.
      *
-     * @return whether it is
+     * @return whether they are delivered
      */
     boolean await(long millis) {
         Scheduler.Errand errand;
@@ -79,7 +81,7 @@ final class CallbackDispatcher<T> {
         return errand == null || errand.await(millis);
     }
 
-    /** Where no thread can be had, what waits is handed over after the next call. */
+    /** Starts the delivery thread if one is needed. If that fails, the next call tries again. */
     private void setOut() {
         if (isUnderWay || waiting.isEmpty()) {
             return;
@@ -94,11 +96,11 @@ final class CallbackDispatcher<T> {
 
     private void deliver() {
         for (T next = next(); next != null; next = next()) {
-            Thread.interrupted(); // the call before may have left the flag
+            Thread.interrupted(); // the previous callback may have set the flag
             try {
                 receiver.accept(next);
             } catch (Throwable t) {
-                // What comes next must be handed over all the same.
+                // Later items must still be delivered.
             }
         }
     }

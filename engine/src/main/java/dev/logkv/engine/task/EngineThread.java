@@ -4,42 +4,44 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that does the turns of workers: of one as long as that has any. Then it rests beside it,
- * and {@link EngineThreads} may give it another one.
+ * A thread of the {@link EngineThreads} pool. It runs the turns of one worker while that has work.
+ * Then it parks, still bound to the worker, and the pool may reassign it.
  *
- * <p>Has the name of the worker, so that a stack dump says what is done for which store.
+ * <p>It takes the worker's name, so that a thread dump shows the task and the store.
  */
 final class EngineThread extends Thread {
 
-    /** The name of a thread whose worker has ended. */
+    /** The name of a thread that has no worker. */
     private static final String SPARE = "logkv-spare";
 
-    /** Whether it does the turns of one worker only, and ends with that. */
+    /** Whether this thread is dedicated to one worker, and ends with it. */
     final boolean isConfined;
 
     private final EngineThreads threads;
 
-    /** Whose turns it does. Written under the lock of the threads. */
+    /** The bound worker, or null. Written under the pool's lock. */
     volatile @Nullable ThreadWorker worker;
 
     private volatile boolean isParked;
 
-    // Guarded by the lock of the threads.
+    // Guarded by the pool's lock.
     boolean isNew = true;
     boolean isResting;
     @Nullable EngineThread older;
     @Nullable EngineThread newer;
 
-    /** When it had something to do last, as in {@link System#nanoTime}. */
+    /** When this thread last ran a turn, in {@link System#nanoTime}. */
     long workedNanos;
 
-    /** The same, but only for what somebody had woken a worker for. */
+    /** When it last started work because of a wake-up, as opposed to a timer. */
     long calledNanos = System.nanoTime();
 
     /**
-     * @param confinedTo the only worker, or null for whoever needs a thread
+     * Creates an unstarted thread.
+     *
+     * @param confinedTo the only worker that it runs, or null for a shared thread
      */
-    @SuppressWarnings("ThreadPriorityCheck") // not that of whoever opened the first store
+    @SuppressWarnings("ThreadPriorityCheck") // do not inherit the first opener's priority
     EngineThread(EngineThreads threads, @Nullable ThreadWorker confinedTo) {
         super(null, null, confinedTo == null ? SPARE : confinedTo.name, 0, false);
         this.threads = threads;
@@ -49,7 +51,7 @@ final class EngineThread extends Thread {
         setPriority(NORM_PRIORITY);
     }
 
-    /** Returns the threads that the calling one belongs to, or null if others do not share it. */
+    /** Returns the calling thread's pool, or null if it is not a shared pool thread. */
     static @Nullable EngineThreads sharedByCaller() {
         return Thread.currentThread() instanceof EngineThread caller && !caller.isConfined
                 ? caller.threads
@@ -76,17 +78,17 @@ final class EngineThread extends Thread {
             try {
                 setName(name);
             } catch (OutOfMemoryError e) {
-                // Only a stack dump would show it.
+                // The name matters only in thread dumps.
             }
         }
     }
 
-    /** Forgets the name of a worker that has ended. */
+    /** Resets the thread name after its worker has stopped. */
     void callSpare() {
         call(SPARE);
     }
 
-    /** Ends the rest, if there is one. */
+    /** Unparks this thread if it is parked in {@link #rest}. */
     void wakeIfParked() {
         if (isParked) {
             LockSupport.unpark(this);
@@ -94,9 +96,10 @@ final class EngineThread extends Thread {
     }
 
     /**
-     * Parks until the worker is woken, this is unparked, or time is over. A waker of the worker
-     * sets its flag and then reads {@code isParked}. Here it is the other way round, so one of both
-     * sees the other; and an unpark that comes before the park makes that return.
+     * Parks until the worker is woken, this thread is unparked, or the timeout expires. A waker
+     * sets the worker's flag and then reads {@code isParked}. This method does the reverse, so at
+     * least one side sees the other's write. An unpark that precedes the park makes it return at
+     * once.
      */
     void rest(long nanos) {
         isParked = true;
@@ -104,10 +107,10 @@ final class EngineThread extends Thread {
             LockSupport.parkNanos(threads, nanos);
         }
         isParked = false;
-        Thread.interrupted(); // while the flag is set every park returns at once
+        Thread.interrupted(); // a set flag would make every park return at once
     }
 
-    /** Apart from {@link #rest}: what lies on the stack there would keep a closed store. */
+    /** Separate from {@link #rest}, where a local reference would keep a closed store reachable. */
     private boolean isWoken() {
         ThreadWorker mine = worker;
         return mine != null && mine.isWoken();

@@ -6,29 +6,29 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that the workers of many stores share.
+ * An elastic thread pool for the background workers of many stores. Idle stores need few threads,
+ * busy ones get as many as they need, and no worker can block the others.
  *
- * <p>A worker that has something to do, and no thread, gets in a queue. A thread that rests takes
- * it from there; one whose own worker was busy a moment ago is left to that, if there is another.
- * Up to {@value #THREADS_MAX} threads there is a new one for whoever finds none, not counting those
- * that wait for somebody ({@link #beginWait}). After that the queue waits, but for {@value
- * #PATIENCE_MILLIS} milliseconds at most: then the others are busy for long, or wait for what only
- * the queue can bring about, and there is another thread all the same. So idle stores need few
- * threads, busy ones get what they need, and nobody can block the rest.
+ * <p>A runnable worker without a thread is queued, and an idle thread takes it. A thread whose own
+ * worker was busy a moment ago is reassigned only as a last resort. If no other is idle, a new
+ * thread starts, up to {@value #THREADS_MAX} threads, not counting blocked ones ({@link
+ * #beginWait}). At that limit, a queued worker waits {@value #PATIENCE_MILLIS} milliseconds at most
+ * and then gets an extra thread, because the other workers are long-running or depend on the queued
+ * one.
  *
- * <p>One more thread, the watch, starts the others, and knows the time for workers that have none.
- * A thread that had nothing to do for {@value #LINGER_MILLIS} milliseconds ends. If there are too
- * many, what workers do by themselves from time to time does not count for that. The watch ends
- * after the last thread, if there are no workers any more.
+ * <p>One additional thread, the watcher, starts the others and keeps the timers of workers that
+ * have no thread. A thread exits after {@value #LINGER_MILLIS} idle milliseconds. While the pool is
+ * above its limit, timer-driven work does not reset that idle time. The watcher exits once no
+ * threads and no workers remain.
  *
- * <p>May be used by many threads. The lock of this is held for moments only.
+ * <p>Thread-safe. The pool's monitor is held only briefly.
  */
 public final class EngineThreads {
 
-    /** With the watch, and the thread that opens a store, these are eight. */
+    /** The soft limit. With the watcher and the thread that opens a store, the total is eight. */
     static final int THREADS_MAX = 6;
 
-    /** Longer than nearly all turns, and short enough for somebody to wait for. */
+    /** Longer than nearly all turns, and short enough for a caller to wait. */
     private static final long PATIENCE_MILLIS = 10;
 
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
@@ -37,13 +37,13 @@ public final class EngineThreads {
 
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(LINGER_MILLIS);
 
-    /** For so long a thread that rests is left to its worker, in nanoseconds. */
+    /** How long an idle thread preferably stays with its own worker, in nanoseconds. */
     private static final long HOT_NANOS = 1_000_000;
 
-    /** The watch looks through all who wait for their time, so it does that no more often. */
+    /** The shortest interval between timer scans, because the watcher scans all timed workers. */
     private static final long LOOK_NANOS = 10_000_000;
 
-    /** What {@link #settle} and {@link #look} return in place of a time. */
+    /** Sentinels that {@link #settle} and {@link #look} return instead of a duration. */
     private static final long AT_ONCE = 0;
 
     private static final long OVER = -1;
@@ -54,37 +54,37 @@ public final class EngineThreads {
     private @Nullable ThreadWorker firstInQueue;
     private @Nullable ThreadWorker lastInQueue;
 
-    /** Who runs again at some time, and has no thread. Has room for all workers. */
+    /** Workers that have a timer but no thread. Preallocated to fit all workers. */
     private final ArrayList<ThreadWorker> timed = new ArrayList<>();
 
-    /** The thread that rests since the shortest time; it leads to the others. */
+    /** The head of the list of idle threads, most recently idle first. */
     private @Nullable EngineThread newestResting;
 
     private int workers;
 
-    /** Those that are not confined to one worker. */
+    /** The number of shared threads, excluding confined ones. */
     private int threads;
 
-    /** How many of the threads have not come yet. */
+    /** The number of threads that are still starting. */
     private int starting;
 
-    /** How many of the threads wait for somebody. */
+    /** The number of threads that are blocked, see {@link #beginWait}. */
     private int waiting;
 
     private @Nullable Thread watch;
 
-    /** When the watch looks again. */
+    /** When the watcher next wakes up. */
     private long watchNanos;
 
-    /** Makes threads apart from those of others. */
+    /** Creates a pool that is separate from the shared one. */
     public EngineThreads() {}
 
-    /** Returns the threads of all who want none of their own. */
+    /** Returns the default pool of the JVM. */
     public static EngineThreads shared() {
         return SHARED;
     }
 
-    /** Has a worker do its first turn. */
+    /** Registers a worker and queues its first turn. */
     void start(ThreadWorker worker) {
         synchronized (this) {
             timed.ensureCapacity(workers + 1);
@@ -98,7 +98,7 @@ public final class EngineThreads {
         enqueue(worker);
     }
 
-    /** As above, with a thread that does all turns of this worker, and nothing else. */
+    /** Registers a worker and starts a dedicated thread for all its turns. */
     void startConfined(ThreadWorker worker) {
         EngineThread own = new EngineThread(this, worker);
         worker.thread = own;
@@ -108,7 +108,7 @@ public final class EngineThreads {
         }
     }
 
-    /** Has a thread do the turns of a worker, unless one does. */
+    /** Queues a worker for a thread, unless it already has one. */
     void enqueue(ThreadWorker worker) {
         long now = System.nanoTime();
         Thread called;
@@ -119,7 +119,7 @@ public final class EngineThreads {
         LockSupport.unpark(called);
     }
 
-    /** Calls nothing: the stack of a writer may overflow at any call, and leave half of it done. */
+    /** Makes no calls: a writer's stack may overflow at any call, which would corrupt the queue. */
     private void append(ThreadWorker worker, long now) {
         if (worker.thread == null && !worker.isQueued && !worker.stopped) {
             worker.isQueued = true;
@@ -133,7 +133,7 @@ public final class EngineThreads {
         }
     }
 
-    /** Returns who is to be unparked for the queue, or null if it is empty or looked after. */
+    /** Returns the thread to unpark for the queue's head, or null if no wake-up is needed. */
     private @Nullable Thread whoTakesTheFirst(long now) {
         if (firstInQueue == null) {
             return null;
@@ -155,8 +155,8 @@ public final class EngineThreads {
     }
 
     /**
-     * Ends a worker, and waits for the turn that is under way. A thread that rests beside it begins
-     * none without asking here, so it need not be waited for.
+     * Stops a worker and waits for its running turn, if any. An idle thread that is bound to it
+     * needs no waiting for, because it checks with the pool before it starts a turn.
      */
     void stop(ThreadWorker worker) {
         boolean interrupted = false;
@@ -185,7 +185,9 @@ public final class EngineThreads {
         }
     }
 
-    /** Says that the calling thread waits for somebody, who may need one, too. */
+    /**
+     * Notes that the calling thread is about to block, possibly on a worker that needs a thread.
+     */
     void beginWait() {
         Thread called;
         synchronized (this) {
@@ -200,10 +202,9 @@ public final class EngineThreads {
     }
 
     /**
-     * Rests until the worker of a thread has a turn to do; that may be another worker than before.
-     * For the thread itself.
+     * Parks the calling thread until it has a turn to run, possibly for a different worker.
      *
-     * @return whether there is one; if not, the thread is to end
+     * @return true if there is a turn; false if the thread must exit
      */
     boolean awaitTurn(EngineThread thread) {
         thread.workedNanos = System.nanoTime();
@@ -215,7 +216,7 @@ public final class EngineThreads {
         return restNanos == AT_ONCE;
     }
 
-    /** Decides what a thread does next, and returns how long it rests before it asks again. */
+    /** Decides what a thread does next, and returns how long it parks before it asks again. */
     private long settle(EngineThread thread) {
         long now = System.nanoTime();
         long restNanos;
@@ -270,7 +271,7 @@ public final class EngineThreads {
         }
     }
 
-    /** Has a thread rest, or end if it has done so for long. */
+    /** Adds a thread to the idle list, or retires it if it has been idle too long. */
     private long rest(EngineThread thread, @Nullable ThreadWorker own, long now) {
         long since = threads - waiting > THREADS_MAX ? thread.calledNanos : thread.workedNanos;
         long lingersNanos = LINGER_NANOS - (now - since);
@@ -291,7 +292,7 @@ public final class EngineThreads {
         return own == null ? lingersNanos : Math.min(lingersNanos, own.untilDue(now));
     }
 
-    /** Gives a thread the first worker of the queue in place of its own, if there is one. */
+    /** Rebinds a thread to the first queued worker, if there is one. */
     private boolean takeFirst(EngineThread thread, @Nullable ThreadWorker own, long now) {
         ThreadWorker first = firstInQueue;
         while (first != null) {
@@ -316,10 +317,10 @@ public final class EngineThreads {
         return false;
     }
 
-    /** Takes the thread from a worker that has nothing to do now. */
+    /** Unbinds an idle worker from its thread. */
     private void part(ThreadWorker worker, long now) {
         worker.thread = null;
-        if (worker.isWoken()) { // after the line above: wakers do it the other way round
+        if (worker.isWoken()) { // read after clearing the thread; wakers do the reverse
             append(worker, now);
         } else if (worker.isTimed) {
             worker.timedAt = timed.size();
@@ -330,7 +331,7 @@ public final class EngineThreads {
         }
     }
 
-    /** Parts a thread from a worker that has ended, and keeps nothing of that. */
+    /** Unbinds a thread from a stopped worker, and drops its references to the worker. */
     private static void letGo(EngineThread thread, ThreadWorker stopped) {
         thread.worker = null;
         thread.callSpare();
@@ -357,12 +358,15 @@ public final class EngineThreads {
             } else if (!startThread()) {
                 LockSupport.parkNanos(this, PATIENCE_NANOS);
             }
-            Thread.interrupted(); // while the flag is set every park returns at once
+            Thread.interrupted(); // a set flag would make every park return at once
             restNanos = look();
         }
     }
 
-    /** Returns how long there is nothing to do for the watch, or whether to start a thread. */
+    /**
+     * Returns how long the watcher may park, {@code AT_ONCE} to start a thread, or {@code OVER} to
+     * exit.
+     */
     private long look() {
         long now = System.nanoTime();
         long restNanos;
@@ -390,14 +394,14 @@ public final class EngineThreads {
         return restNanos;
     }
 
-    /** Puts those in the queue whose time has come, and returns when others follow. */
+    /** Queues the workers whose timers have expired, and returns the delay until the next scan. */
     private long enqueueDue(long now) {
         long restNanos = ThreadWorker.DELAY_NANOS_MAX;
         for (int i = timed.size() - 1; i >= 0; i--) {
             ThreadWorker worker = timed.get(i);
             long leftNanos = worker.dueNanos - now;
             if (leftNanos <= 0) {
-                forgetTime(worker); // its place is taken by one that was looked at
+                forgetTime(worker); // swaps in a worker that was already scanned
                 append(worker, now);
             } else {
                 restNanos = Math.min(restNanos, leftNanos);
@@ -406,7 +410,7 @@ public final class EngineThreads {
         return Math.max(restNanos, LOOK_NANOS);
     }
 
-    /** Returns whether somebody in the queue needs a thread that there is not. */
+    /** Returns whether a queued worker needs a new thread. */
     private boolean isShort(long now) {
         ThreadWorker unserved = firstInQueue;
         for (int i = 0; i < starting && unserved != null; i++) {
@@ -420,7 +424,10 @@ public final class EngineThreads {
                 : newestResting == null && now - unserved.queuedNanos >= PATIENCE_NANOS;
     }
 
-    /** Where there is no memory for a thread, the others do the work, and it is tried again. */
+    /**
+     * Starts a thread. If memory is short, the existing threads do the work and the watcher
+     * retries.
+     */
     private boolean startThread() {
         try {
             new EngineThread(this, null).start();

@@ -7,21 +7,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where events go: to the log and to the user's listener. Faults are logged as warnings with their
- * cause; news only for those who ask for it, because a library is quiet on a user's console.
+ * Sends the events of a store to the system logger and to the user's listener. Faults are logged as
+ * warnings with their cause. Other events are logged at debug level, to keep the user's console
+ * quiet. Thread-safe.
  *
- * <p>Neither is called on the thread that met the event. That thread may hold the write lock, or
- * somebody may wait for it who has what the listener needs: a class that opens its store while it
- * is being initialized, or {@link System#exit}, which waits for a hook that closes the store. So
- * the listener has a {@link CallbackDispatcher} of its own, and so has the log.
- *
- * <p>May be used by many threads.
+ * <p>The listener and the logger each have their own {@link CallbackDispatcher}. Calling them on
+ * the thread that fires the event could deadlock: that thread may hold the write lock, or a thread
+ * that holds something the listener needs may be waiting for it. Examples are a class that opens a
+ * store in its static initializer, and {@link System#exit} waiting for a shutdown hook that closes
+ * the store.
  */
 public final class Events {
 
     /**
-     * How long opening and closing a store waits for the listener and the log, in milliseconds.
-     * Long enough for any that does not wait for the caller itself.
+     * How long opening or closing a store waits for the listener and the logger, in milliseconds.
+     * Long enough for any that is not itself waiting for the caller.
      */
     private static final long AWAIT_MILLIS = 1_000;
 
@@ -32,14 +32,16 @@ public final class Events {
     private final CallbackDispatcher<Event> events;
 
     /**
-     * @param listener the user's; what it throws is logged and ignored
-     * @param scheduler gives the threads that call the listener and the log
+     * Creates the event sink of one store.
+     *
+     * @param listener the user's listener; its exceptions are logged and ignored
+     * @param scheduler provides the threads that call the listener and the logger
      */
     public Events(Consumer<? super Event> listener, Scheduler scheduler) {
         this(listener, scheduler, AWAIT_MILLIS);
     }
 
-    /** As above, with another limit for {@link #await}, in milliseconds. */
+    /** Creates an event sink with a custom timeout for {@link #await}, in milliseconds. */
     Events(Consumer<? super Event> listener, Scheduler scheduler, long awaitMillis) {
         this.listener = listener;
         this.scheduler = scheduler;
@@ -48,24 +50,24 @@ public final class Events {
         this.events = new CallbackDispatcher<>(scheduler, "events", this::tell);
     }
 
-    /** Has an event logged and the listener told. Never throws, and waits for neither. */
+    /** Queues an event for the logger and the listener. Never throws, and waits for neither. */
     public void fire(Event event) {
         try {
             log.log(event.isFault() ? Level.WARNING : Level.DEBUG, event::message, causeOf(event));
         } catch (OutOfMemoryError e) {
-            // The listener must hear of the event all the same.
+            // The listener must still get the event.
         }
         if (!events.send(event)) {
             long dropped = events.dropped();
-            if (Long.bitCount(dropped) == 1) { // ever more seldom: there may be very many
+            if (Long.bitCount(dropped) == 1) { // only at powers of two: there may be very many
                 warn("the event listener does not keep up, and has missed %,d events", dropped);
             }
         }
     }
 
     /**
-     * Waits until the listener and the log have heard of everything that was fired before, but for
-     * a second at most, and not at all for a listener that calls this.
+     * Waits up to a second until the listener and the logger have received all earlier events. Does
+     * not wait for the listener if the listener itself calls this.
      */
     public void await() {
         long end = scheduler.millis() + awaitMillis;
@@ -78,11 +80,11 @@ public final class Events {
         try {
             log.log(Level.WARNING, () -> String.format(Locale.ROOT, format, detail), thrown);
         } catch (OutOfMemoryError e) {
-            // Nothing is left to tell it with. Reporting a fault must not become one.
+            // No memory is left to log with. Reporting a fault must not cause another.
         }
     }
 
-    /** Logs a fault that has no event, and no cause to show. Never throws. */
+    /** Logs a fault that has no event and no cause. Never throws. */
     public void warn(String format, Object detail) {
         warn(format, detail, null);
     }

@@ -1,23 +1,23 @@
 package dev.logkv.engine.task;
 
 /**
- * When a failed task runs again: after a delay that doubles with each failure in a row, up to a
- * maximum, and until it has failed too often.
+ * Exponential backoff for failed background tasks: the delay doubles with each consecutive failure
+ * up to a maximum, and the task is abandoned after too many failures.
  *
- * @param firstDelayMillis delay after the first failure, in milliseconds, at least 1
- * @param maxDelayMillis the longest delay, in milliseconds, at least the first
- * @param failuresMax with how many failures in a row a task is given up, at least 1
+ * @param firstDelayMillis the delay after the first failure, in milliseconds, at least 1
+ * @param maxDelayMillis the longest delay, in milliseconds, at least {@code firstDelayMillis}
+ * @param failuresMax the number of consecutive failures at which a task is abandoned, at least 1
  */
 public record RetryPolicy(long firstDelayMillis, long maxDelayMillis, int failuresMax) {
 
     /**
-     * Rides out a fault of about a second: 10 ms, doubled each time, and given up with the eighth
-     * failure in a row, about 1.3 seconds after the first. A store that retries for longer looks
-     * healthy to a writer that is not served.
+     * Tolerates a fault of about a second: the delay starts at 10 ms, and the task is abandoned at
+     * the eighth consecutive failure, about 1.3 seconds after the first. With longer retries, the
+     * store would look healthy while its writers are blocked.
      */
     public static final RetryPolicy DEFAULT = new RetryPolicy(10, 2_000, 8);
 
-    /** Checks every value; the message of the error names it and its limit. */
+    /** Validates the values. The exception names the invalid value and its limit. */
     public RetryPolicy {
         if (firstDelayMillis < 1) {
             throw new IllegalArgumentException(
@@ -35,12 +35,12 @@ public record RetryPolicy(long firstDelayMillis, long maxDelayMillis, int failur
         }
     }
 
-    /** Whether a task that failed so often in a row is not run again. */
+    /** Returns whether a task is abandoned after this many consecutive failures. */
     boolean givesUpAfter(int failures) {
         return failures >= failuresMax;
     }
 
-    /** Returns how long to wait after so many failures in a row, in milliseconds. */
+    /** Returns the delay after this many consecutive failures, in milliseconds. */
     long delayMillis(int failures) {
         int doublings = failures - 1;
         boolean overMax =

@@ -5,51 +5,52 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who runs the background work, and how a caller waits for it. {@link ThreadScheduler} uses threads
- * that many stores share; the test kit has one that runs everything on the calling thread, in an
- * order that follows from a seed, with virtual time.
+ * Runs background work, and provides the engine's blocking waits and monotonic clock. {@link
+ * ThreadScheduler} uses a thread pool that stores share. The test kit's implementation runs
+ * everything on the calling thread, with virtual time, in an order that a seed determines.
  */
 public interface Scheduler {
 
-    /** What {@link Step#run} returns when there is nothing to do before the next wake-up. */
+    /** The result of {@link Step#run} when there is nothing to do until the next wake-up. */
     long UNTIL_WOKEN = Long.MAX_VALUE;
 
     /**
-     * When a step that threw, against its contract, is run again, in milliseconds. Long enough that
-     * a step that throws always takes no processor.
+     * The delay in milliseconds before a step that threw, against its contract, runs again. Long
+     * enough that a step which always throws uses almost no CPU.
      */
     long AFTER_THROW_MILLIS = 1_000;
 
-    /** One turn of a worker. */
+    /** The body of a worker. One execution of it is called a turn. */
     @FunctionalInterface
     interface Step {
 
         /**
-         * Does what there is to do. Turns of one worker never overlap, and each sees what the turn
-         * before did, but they may be on different threads. Begins with a clear interrupt flag.
-         * Must not throw: what it throws is lost to the one who waits for the work, so the worker
-         * goes on after {@link #AFTER_THROW_MILLIS} and only a log tells.
+         * Does the pending work. The turns of one worker never overlap, and each happens-before the
+         * next, but they may run on different threads. A turn starts with a clear interrupt flag.
          *
-         * @return in how many milliseconds to run again if nobody wakes the worker before, 0 for at
-         *     once, {@link #UNTIL_WOKEN} for not at all
+         * <p>Must not throw. An exception does not reach the callers that wait for the work: it is
+         * only logged, and the step runs again after {@link #AFTER_THROW_MILLIS}.
+         *
+         * @return milliseconds until the next turn unless the worker is woken earlier: 0 for
+         *     immediately, {@link #UNTIL_WOKEN} for no timer
          */
         long run();
     }
 
-    /** A step that is run again and again. */
+    /** A handle to a step that runs repeatedly. */
     interface Worker {
 
         /**
-         * Has the step run soon, once more if it is running now. Wake-ups before that turn begins
-         * are one; it sees what each caller did before waking. Cheap, and never blocks. May be
-         * called by any thread, the step's own too; does nothing once the worker has stopped.
+         * Schedules a turn, or one more if a turn is running. Wake-ups before that turn starts are
+         * coalesced, and each happens-before the turn. Cheap and never blocks. Any thread may call
+         * it, including the step's own. Does nothing once the worker has stopped.
          */
         void wake();
 
         /**
-         * Ends the worker by flag, never by interrupt, and returns when its step is not running and
-         * will not run again. Not interruptible, and the interrupt flag is kept. May be called
-         * again.
+         * Stops the worker with a flag, never an interrupt, and returns once its step is not
+         * running and will not run again. Uninterruptible; preserves the interrupt flag.
+         * Idempotent.
          *
          * @throws IllegalStateException if the step itself calls it
          */
@@ -57,53 +58,53 @@ public interface Scheduler {
     }
 
     /**
-     * Starts a worker; its first turn comes at once, perhaps before this returns.
+     * Starts a worker. Its first turn runs immediately, possibly before this returns.
      *
-     * @param name tells the worker from others in thread names and messages
+     * @param name identifies the worker in thread names and messages
      */
     Worker start(String name, Step step);
 
     /**
-     * Starts a worker as above, whose turns are all on one thread. For work that keeps memory of
-     * that thread from one turn to the next.
+     * Starts a worker whose turns all run on one thread, for work that keeps thread-confined memory
+     * between turns. Otherwise like {@link #start}.
      */
     Worker startConfined(String name, Step step);
 
     /**
-     * Calls something on a thread of the engine and returns what it returned or throws what it
-     * threw, the same object. Not interruptible, and the interrupt flag is kept: this is how a
-     * caller's thread does I/O.
+     * Runs an action on an engine thread, and returns its result or rethrows its exception
+     * unwrapped. Uninterruptible; preserves the interrupt flag. Application threads do their I/O
+     * through this method.
      */
     <T extends @Nullable Object> T call(String name, Callable<T> action) throws Exception;
 
-    /** Something that runs on a thread of its own and may never end. */
+    /** A handle to a detached action, which runs on its own thread and may never end. */
     interface Errand {
 
         /**
-         * Waits until it has ended, but not longer than told, and not at all if the errand itself
-         * calls this. Whoever sees it ended sees what it did. Not interruptible, and the interrupt
-         * flag is kept.
+         * Waits up to a timeout for the action to end. Does not wait if the action itself calls
+         * this. The action happens-before a return of true. Uninterruptible; preserves the
+         * interrupt flag.
          *
-         * @param millis how long at most, in milliseconds, at least 0
-         * @return whether it has ended
+         * @param millis the timeout in milliseconds, at least 0
+         * @return whether the action has ended
          */
         boolean await(long millis);
     }
 
     /**
-     * Runs what is not the engine's, such as a listener of the user, on a thread that nobody has to
-     * wait for. Never waits for it, and begins it with a clear interrupt flag. A simulation runs it
-     * before this returns.
+     * Runs user code, such as a listener, on a separate thread that the engine does not depend on.
+     * Never waits for the action, which starts with a clear interrupt flag. A simulated scheduler
+     * runs it before returning.
      *
-     * @param name tells the thread from others
+     * @param name identifies the thread
      * @param action must not throw
      */
     Errand detach(String name, Runnable action);
 
     /**
-     * Waits until a future is done and returns its result. Not interruptible, and the interrupt
-     * flag is kept. A step may do this, too: others go on meanwhile. The caller holds no lock that
-     * a worker could need to complete the future.
+     * Waits for a future and returns its result. Uninterruptible; preserves the interrupt flag. A
+     * step may call this too, and other workers keep running meanwhile. The caller must hold no
+     * lock that a worker could need to complete the future.
      *
      * @throws java.util.concurrent.CompletionException if it completed with an exception
      * @throws java.util.concurrent.CancellationException if it was cancelled
@@ -111,25 +112,25 @@ public interface Scheduler {
     <T extends @Nullable Object> T await(CompletableFuture<T> future);
 
     /**
-     * Waits until a future is done, but not longer than told. Otherwise as above; what it completed
-     * with is not looked at.
+     * Waits up to a timeout for a future, and ignores its outcome. Otherwise like {@link
+     * #await(CompletableFuture)}.
      *
-     * @param millis how long at most, in milliseconds, at least 0
-     * @return whether it is done
+     * @param millis the timeout in milliseconds, at least 0
+     * @return whether the future is done
      */
     boolean await(CompletableFuture<?> future, long millis);
 
     /**
-     * Lets the calling thread rest for at least so long. Not interruptible, and the interrupt flag
-     * is kept. The caller holds no lock that a worker could need.
+     * Sleeps for at least the given time. Uninterruptible; preserves the interrupt flag. The caller
+     * must hold no lock that a worker could need.
      *
-     * @param nanos how long, in nanoseconds
+     * @param nanos the duration in nanoseconds
      */
     void pause(long nanos);
 
     /**
-     * Returns the milliseconds since some fixed moment. They never go back, whatever happens to the
-     * wall clock; the delays of steps are counted in them.
+     * Returns the time of a monotonic clock, in milliseconds since an arbitrary origin. It is
+     * independent of the wall clock, and the delays of steps are measured on it.
      */
     long millis();
 }

@@ -3,15 +3,17 @@ package dev.logkv.engine.task;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a task run soon. It is made before the task is, and given to all who may have something for
- * it to do; one that is sent before the task starts counts for nothing, because every task runs
- * once when it starts. May be used by many threads.
+ * A handle that wakes a background task. It is created before the task, so that it can be passed to
+ * every component that produces work for it. A signal sent before the task starts is ignored,
+ * because every task runs once at its start. Thread-safe.
  */
 public final class Signal {
 
     private volatile @Nullable SupervisedTask task;
 
-    /** Has the task run soon, once more if it is running now, see {@link SupervisedTask#signal}. */
+    /**
+     * Schedules a run of the task, or one more if it is running; see {@link SupervisedTask#signal}.
+     */
     public void send() {
         SupervisedTask started = task;
         if (started != null) {
@@ -19,9 +21,9 @@ public final class Signal {
         }
     }
 
-    /** Connects the task, which has its first run before it or soon. */
+    /** Binds this signal to a started task, whose first run may already be over. */
     void bind(SupervisedTask started) {
         task = started;
-        started.signal(); // for those who came between the first run and this
+        started.signal(); // covers signals sent between the first run and this call
     }
 }

@@ -2,7 +2,7 @@ package dev.logkv.engine.task;
 
 import dev.logkv.Stats;
 
-/** A task that a {@link Supervisor} runs. May be used by many threads. */
+/** A handle to a background task that a {@link Supervisor} runs. Thread-safe. */
 public final class SupervisedTask {
 
     private final TaskRun run;
@@ -14,9 +14,9 @@ public final class SupervisedTask {
     }
 
     /**
-     * Has the task run soon, once more if it is running now. As cheap as {@link
-     * Scheduler.Worker#wake}. While the task waits for its retry this does not shorten the wait,
-     * and once it is given up or stopped this does nothing.
+     * Schedules a run of the task, or one more if it is running. As cheap as {@link
+     * Scheduler.Worker#wake}. It does not shorten a retry delay, and does nothing once the task is
+     * abandoned or stopped.
      */
     public void signal() {
         worker.wake();

@@ -6,26 +6,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps the background work of a store alive. A task that throws anything is run again after a
- * bounded, growing delay; one that goes on failing is given up, and the store draws the consequence
- * and turns itself read-only. Nothing of that is silent: it shows in events and in the figures.
+ * Runs the background tasks of a store and retries them when they fail. A task that throws anything
+ * runs again after a bounded, growing delay. If it keeps failing, it is abandoned and the store
+ * becomes read-only. Every failure is reported in events and metrics.
  *
- * <p>After the supervision trees of Erlang/OTP, with one level and a delay between restarts. May be
- * used by many threads.
+ * <p>Modelled on the supervision trees of Erlang/OTP, with one level and a delay between restarts.
+ * Thread-safe.
  */
 public final class Supervisor implements AutoCloseable {
 
-    /** What follows when a task is given up. */
+    /** The handler for a task that has exhausted its retries. */
     @FunctionalInterface
     public interface Escalation {
 
         /**
-         * Draws the consequence. Called once for each task that is given up, on its worker; if it
-         * throws, again after {@link RetryPolicy#maxDelayMillis}, because a fault that nobody has
-         * drawn the consequence of must not be forgotten. Must not close the supervisor.
+         * Handles an abandoned task. Called once per task, on its worker. If it throws, it is
+         * called again after {@link RetryPolicy#maxDelayMillis}, so that the failure cannot go
+         * unhandled. Must not close the supervisor.
          *
          * @param task the name of the task
-         * @param cause what it threw last
+         * @param cause the task's last failure
          */
         void giveUp(String task, Throwable cause);
     }
@@ -35,7 +35,7 @@ public final class Supervisor implements AutoCloseable {
     private final RetryPolicy policy;
     private final Escalation escalation;
 
-    /** In the order of their start. Guarded by itself, and so is {@link #closed}. */
+    /** In start order. This list's monitor guards the list and {@link #closed}. */
     private final List<SupervisedTask> tasks = new ArrayList<>();
 
     private boolean closed;
@@ -49,13 +49,13 @@ public final class Supervisor implements AutoCloseable {
     }
 
     /**
-     * Starts a task. It runs at once, perhaps before this returns; so a task must not rely on the
-     * handle in its first run.
+     * Starts a task. Its first run may begin before this returns, so that run must not rely on the
+     * returned handle.
      *
-     * <p>Failures are told by {@link Event.TaskFailed}, and the first success after them by {@link
+     * <p>Each failure fires an {@link Event.TaskFailed}, and the first success afterwards an {@link
      * Event.TaskRecovered}.
      *
-     * @param name what threads, events and figures call it
+     * @param name the task's name in threads, events and metrics
      * @throws IllegalStateException if the supervisor is closed
      */
     public SupervisedTask supervise(String name, Task task) {
@@ -71,27 +71,26 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Starts a task as above, which runs soon whenever a signal is sent. */
+    /** Starts a task and binds a signal that wakes it. */
     public void supervise(String name, Task task, Signal signal) {
         signal.bind(supervise(name, task));
     }
 
-    /** Returns the figures of all tasks, in the order of their start. */
+    /** Returns the statistics of all tasks, in start order. */
     public List<Stats.TaskStats> stats() {
         return started().stream().map(SupervisedTask::stats).toList();
     }
 
     /**
-     * Stops all tasks, the one that was started last first, because later ones may build on earlier
-     * ones. Returns when none is running; a run that has begun comes to its end. May be called
-     * again, and by many threads. Not to be called by a task.
+     * Stops all tasks in reverse start order, because later ones may depend on earlier ones. Waits
+     * for runs in progress to finish. Idempotent and thread-safe. A task must not call it.
      */
     @Override
     public void close() {
         synchronized (tasks) {
             closed = true;
         }
-        started().reversed().forEach(SupervisedTask::stop); // no lock: a task may ask for figures
+        started().reversed().forEach(SupervisedTask::stop); // no lock: a task may call stats
     }
 
     private List<SupervisedTask> started() {

@@ -6,11 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine tells the {@link System.Logger} {@code dev.logkv}. Behind that is code of the
- * user, too: it may block, or wait for a class that opens the store. So it is called on a thread of
- * its own, and not on the one that calls the event listener, which may never return.
- *
- * <p>May be used by many threads.
+ * An asynchronous writer to the {@link System.Logger} {@code dev.logkv}. The logging backend is
+ * user code, which may block or wait for a class that is opening the store. So it is called on its
+ * own thread, separate from that of the event listener, which may never return. Thread-safe.
  */
 final class SystemLog {
 
@@ -20,7 +18,7 @@ final class SystemLog {
 
     private final CallbackDispatcher<Line> lines;
 
-    /** How many lines were said to be missing. Only for the courier. */
+    /** The number of dropped lines already reported. Accessed only by the dispatcher's thread. */
     private long missing;
 
     SystemLog(Scheduler scheduler) {
@@ -30,23 +28,23 @@ final class SystemLog {
     /**
      * Logs a line. Never throws, and does not wait for the logger.
      *
-     * @param message made when it is written
+     * @param message evaluated when the line is written
      */
     void log(Level level, Supplier<String> message, @Nullable Throwable cause) {
         try {
             lines.send(new Line(level, message, cause));
         } catch (OutOfMemoryError e) {
-            // Nothing is left to tell it with. Reporting a fault must not become one.
+            // No memory is left to log with. Reporting a fault must not cause another.
         }
     }
 
-    /** Waits until what was logged before is written, but not longer than told. */
+    /** Waits up to a timeout until all earlier lines are written. */
     boolean await(long millis) {
         return lines.await(millis);
     }
 
     private void write(Line line) {
-        System.Logger logger = System.getLogger(LOGGER); // here: a quiet store never loads one
+        System.Logger logger = System.getLogger(LOGGER); // lazy: a quiet store never loads one
         write(logger, line);
         long dropped = lines.dropped();
         if (dropped > missing) {

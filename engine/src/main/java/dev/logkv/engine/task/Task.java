@@ -1,14 +1,15 @@
 package dev.logkv.engine.task;
 
-/** A piece of background work that a {@link Supervisor} runs again and again. */
+/** A background job, such as flushing or compaction, that a {@link Supervisor} runs repeatedly. */
 @FunctionalInterface
 public interface Task {
 
     /**
-     * Does what there is to do. Whatever it throws, errors included, counts as a failure, and the
-     * next run is a retry: a run must be able to follow one that stopped anywhere.
+     * Does the pending work. Anything thrown, including an error, counts as a failure, and the next
+     * run is a retry. A run must therefore cope with a previous run that stopped at any point.
      *
-     * @return like {@link Scheduler.Step#run}: milliseconds until the next run without a signal
+     * @return milliseconds until the next run unless signalled earlier, like {@link
+     *     Scheduler.Step#run}
      */
     long run() throws Exception;
 }

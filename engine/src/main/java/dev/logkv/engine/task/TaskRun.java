@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One supervised task from start to end: runs it, and decides what follows a failure.
+ * The state machine of one supervised task: runs it, and retries or escalates after a failure.
  *
  * <pre>
  *            returns                    threw                     threw once too often
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  *    +---- delay, signal +   +---- delay alone -------+              given up <---+
  * </pre>
  *
- * <p>A failure may be an {@link OutOfMemoryError}, and memory may be short still while it is
- * handled. So the state is settled first, without allocating, and telling of it comes after, where
- * another error does no harm.
+ * <p>A failure may be an {@link OutOfMemoryError}, and memory may still be short while it is
+ * handled. So the state is updated first, without allocating, and the failure is reported
+ * afterwards, when a second error does no harm.
  *
- * <p>Turns come from one worker; figures may be read by any thread.
+ * <p>One worker runs all turns. Any thread may read the statistics.
  */
 final class TaskRun implements Scheduler.Step {
 
@@ -45,7 +45,7 @@ final class TaskRun implements Scheduler.Step {
     private final RetryPolicy policy;
     private final Supervisor.Escalation escalation;
 
-    /** Only turns change what follows, under the lock of this where figures are made of it. */
+    /** Only turns write these fields, and hold the monitor for those that {@link #stats} reads. */
     private State state = State.IDLE;
 
     private long runs;
@@ -73,7 +73,7 @@ final class TaskRun implements Scheduler.Step {
     public long run() {
         return switch (state) {
             case IDLE, RUNNING -> runTask();
-            case BACKING_OFF -> leftMillis() > 0 ? leftMillis() : runTask(); // signals come early
+            case BACKING_OFF -> leftMillis() > 0 ? leftMillis() : runTask(); // woken early
             case ESCALATING -> leftMillis() > 0 ? leftMillis() : escalate();
             case GIVEN_UP -> Scheduler.UNTIL_WOKEN;
         };
@@ -117,7 +117,7 @@ final class TaskRun implements Scheduler.Step {
             try {
                 events.fire(new Event.TaskRecovered(name, overcome));
             } catch (Throwable t) {
-                // fire throws nothing: there was no memory for the event, and it is good news.
+                // No memory for the event (fire never throws). It only reports a success.
             }
         }
     }
@@ -131,7 +131,7 @@ final class TaskRun implements Scheduler.Step {
         try {
             events.fire(new Event.TaskFailed(name, failuresInRow, delayMillis, cause));
         } catch (Throwable t) {
-            // fire throws nothing: there was no memory for the event. The figures tell of it.
+            // No memory for the event (fire never throws). The statistics show the failure.
         }
         return last ? escalate() : delayMillis;
     }
@@ -146,7 +146,7 @@ final class TaskRun implements Scheduler.Step {
         state = next;
     }
 
-    /** Until it has returned once, nobody has drawn the consequence, so a failure is retried. */
+    /** Calls the escalation handler, and retries until it returns normally once. */
     private long escalate() {
         try {
             escalation.giveUp(name, Objects.requireNonNull(lastFailure));

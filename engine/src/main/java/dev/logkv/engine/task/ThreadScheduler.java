@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs workers on {@link EngineThreads}: daemon platform threads that are shared with others, and
- * have the name of the worker while they work for it.
+ * The production {@link Scheduler}. It runs workers on {@link EngineThreads}, a pool of daemon
+ * platform threads that stores share. Each thread is named after its current worker. Thread-safe.
  *
- * <p>Engine threads are never interrupted, because that would close the channel they work on; an
- * interrupt from outside neither ends one nor makes it spin. They inherit nothing from the thread
- * that opens the store, neither thread locals nor its class loader. May be used by many threads.
+ * <p>The engine never interrupts its threads, because that would close the file channel in use. An
+ * outside interrupt neither ends a thread nor makes it spin. The threads inherit neither thread
+ * locals nor the class loader of the thread that opens the store.
  */
 public final class ThreadScheduler implements Scheduler {
 
@@ -27,15 +27,15 @@ public final class ThreadScheduler implements Scheduler {
     private final SystemLog log = new SystemLog(this);
 
     /**
-     * Shares the threads of all stores.
+     * Creates a scheduler on the default shared pool.
      *
-     * @param prefix what thread names begin with, such as {@code logkv-prices-}
+     * @param prefix the prefix of thread names, such as {@code logkv-prices-}
      */
     public ThreadScheduler(String prefix) {
         this(prefix, EngineThreads.shared());
     }
 
-    /** As above, with other threads. */
+    /** Creates a scheduler on the given pool. */
     public ThreadScheduler(String prefix, EngineThreads threads) {
         this.prefix = prefix;
         this.threads = threads;
@@ -68,7 +68,7 @@ public final class ThreadScheduler implements Scheduler {
     public Errand detach(String name, Runnable action) {
         Thread thread = engineThread(prefix + name, action);
         Errand errand = millis -> thread != Thread.currentThread() && endsWithin(thread, millis);
-        thread.start(); // last: whoever is given no errand has no thread either
+        thread.start(); // last: if this method throws, no thread is left running
         return errand;
     }
 
@@ -95,7 +95,7 @@ public final class ThreadScheduler implements Scheduler {
         if (!future.isDone() && ForkJoinTask.inForkJoinPool()) {
             PoolWait.isDoneWithin(future, Long.MAX_VALUE);
         }
-        // Waits on through interrupts, and sets the flag again afterwards.
+        // join waits through interrupts, and restores the flag afterwards.
         return future.isDone() ? future.join() : waitFor(future::join);
     }
 
@@ -107,7 +107,9 @@ public final class ThreadScheduler implements Scheduler {
         return future.isDone() || waitFor(() -> isDoneWithin(future, millis));
     }
 
-    /** Has another thread take the place of one that waits, if somebody needs it. */
+    /**
+     * Runs a blocking wait, during which the pool may start a replacement for the calling thread.
+     */
     private static <T extends @Nullable Object> T waitFor(Supplier<T> wait) {
         EngineThreads shared = EngineThread.sharedByCaller();
         if (shared == null) {
@@ -132,7 +134,7 @@ public final class ThreadScheduler implements Scheduler {
             } catch (InterruptedException e) {
                 interrupted = true;
             } catch (ExecutionException | CancellationException e) {
-                // done, whatever with
+                // The future is done; its outcome does not matter.
             }
         }
         if (interrupted) {
@@ -155,7 +157,7 @@ public final class ThreadScheduler implements Scheduler {
         long end = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);
-            interrupted |= Thread.interrupted(); // with the flag set it would not rest at all
+            interrupted |= Thread.interrupted(); // a set flag would prevent parking
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -190,7 +192,10 @@ public final class ThreadScheduler implements Scheduler {
         }
     }
 
-    /** What a call came to. Written by its thread and read after the join, which orders the two. */
+    /**
+     * An action and its outcome. Its thread writes the outcome, and the caller reads it after the
+     * join.
+     */
     private static final class Call<T extends @Nullable Object> implements Runnable {
 
         private final Callable<T> action;

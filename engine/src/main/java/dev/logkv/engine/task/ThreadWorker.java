@@ -6,25 +6,25 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker on {@link EngineThreads}. While it has turns it keeps its thread; that goes to others
- * when it rests and they need one.
+ * A background worker that runs on the {@link EngineThreads} pool. It keeps its thread while it has
+ * work. When it is idle, the pool may give the thread to another worker.
  *
- * <p><b>No wake-up is lost.</b> A waker sets {@code woken} and then reads {@code thread}; whoever
- * takes the thread away sets {@code thread} to null and then reads {@code woken}. All four are
- * volatile, so they have one order for everybody: either the worker is found woken and gets in the
- * queue, or the waker finds it without a thread and puts it there. Between the waker and a thread
- * that rests beside its worker it is the same, see {@link EngineThread#rest}. {@code woken} is
- * cleared before a turn begins: a wake-up before the clearing is served by that turn, which sees
- * what the waker wrote, and one after it is found set when the turn ends.
+ * <p><b>No wake-up is lost.</b> A waker sets {@code woken} and then reads {@code thread}. The pool,
+ * when it takes the thread away, sets {@code thread} to null and then reads {@code woken}. All four
+ * accesses are volatile and thus totally ordered: either the pool sees the flag and queues the
+ * worker, or the waker sees no thread and queues it. The same protocol holds between a waker and
+ * the worker's parked thread, see {@link EngineThread#rest}. {@code woken} is cleared before a turn
+ * starts. That turn serves any earlier wake-up and sees the waker's writes; a later wake-up is
+ * noticed when the turn ends.
  *
- * <p>While the worker has a thread a wake-up costs one volatile write, and the call of the system
- * if that thread rests. All who find it at rest unpark it, not only the first: the first could die
- * of a stack overflow between setting the flag and its unpark, and would leave a flag that keeps
- * everybody else from helping.
+ * <p>While the worker has a thread, a wake-up costs one volatile write, plus a system call if the
+ * thread is parked. Every waker that finds it parked unparks it, not only the first. The first
+ * could overflow its stack between setting the flag and unparking, and the set flag would then
+ * suppress all later unparks.
  */
 final class ThreadWorker implements Scheduler.Worker {
 
-    /** Longer delays are for ever: some decades. */
+    /** Longer delays count as infinite. This is several decades. */
     static final long DELAY_NANOS_MAX = Long.MAX_VALUE / 4;
 
     /** For thread names and messages. */
@@ -35,24 +35,27 @@ final class ThreadWorker implements Scheduler.Worker {
     private final SystemLog log;
     private final AtomicBoolean woken = new AtomicBoolean(true);
 
-    /** Who does its turns, if it has somebody. Written under the lock of the threads. */
+    /** The thread that runs this worker, or null. Written under the pool's lock. */
     volatile @Nullable EngineThread thread;
 
-    /** Written under the lock of the threads. */
+    /** Written under the pool's lock. */
     volatile boolean stopped;
 
-    /** Whether to run again without a wake-up. For its thread, or under the lock if it has none. */
+    /**
+     * Whether a timer is set. Accessed by the worker's thread, or under the pool's lock if it has
+     * none.
+     */
     boolean isTimed;
 
-    /** When, as in {@link System#nanoTime}. */
+    /** When the timer expires, in {@link System#nanoTime}. */
     long dueNanos;
 
-    // Guarded by the lock of the threads.
+    // Guarded by the pool's lock.
     boolean isQueued;
     long queuedNanos;
     @Nullable ThreadWorker nextInQueue;
 
-    /** Its place among those that wait for their time, or -1. */
+    /** The index in the pool's list of timed workers, or -1. */
     int timedAt = -1;
 
     ThreadWorker(String name, Scheduler.Step step, EngineThreads threads, SystemLog log) {
@@ -86,21 +89,21 @@ final class ThreadWorker implements Scheduler.Worker {
         return woken.get();
     }
 
-    /** Returns whether there is a turn to do. */
+    /** Returns whether the worker was woken or its timer has expired. */
     boolean isDue(long nowNanos) {
         return woken.get() || (isTimed && dueNanos - nowNanos <= 0);
     }
 
-    /** Returns how long there is none, if nobody wakes this, in nanoseconds. */
+    /** Returns the nanoseconds until the timer expires, or the maximum if none is set. */
     long untilDue(long nowNanos) {
         return isTimed ? Math.max(1, dueNanos - nowNanos) : DELAY_NANOS_MAX;
     }
 
-    /** Does turns until there is nothing to do at once. On its thread. */
+    /** Runs turns until no work is pending. Called on the worker's thread. */
     void work() {
         do {
-            woken.getAndSet(false); // reads too: that is what orders the turn after its wakers
-            Thread.interrupted(); // nobody who may do so interrupts an engine thread
+            woken.getAndSet(false); // the read orders the turn after its wakers
+            Thread.interrupted(); // ignore stray interrupts from outside the engine
             long delayMillis = turn();
             isTimed = delayMillis != Scheduler.UNTIL_WOKEN;
             if (isTimed && delayMillis > 0) {

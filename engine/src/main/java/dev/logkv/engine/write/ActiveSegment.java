@@ -17,26 +17,31 @@ import java.io.IOException;
 import java.time.InstantSource;
 
 /**
- * What writers write to: the active segment with its memtable, and how both are sealed and replaced
- * by the next ones. Under the write lock; what takes it itself says so.
+ * The log segment and memtable that currently receive writes. Seals both and rolls to the next pair
+ * when they are full or must be flushed.
+ *
+ * <p>Callers hold the write lock, unless a method says that it takes the lock itself.
  */
 public final class ActiveSegment {
 
-    /** No single memtable takes more than such a part of the memory budget. */
+    /** A memtable counts as full above the memory budget divided by this number. */
     private static final long MEMTABLES_IN_BUDGET = 8;
 
-    /** Where several stores share memory and it runs short, one takes less than such a part. */
+    /** Replaces {@link #MEMTABLES_IN_BUDGET} while a budget shared by several stores runs short. */
     private static final long SHARES_IN_BUDGET = 64;
 
-    /** When a store that rests keeps less. Whoever writes in bursts is not to begin small again. */
+    /**
+     * Idle time before a long, empty segment is replaced by a short one. Long enough that a bursty
+     * writer does not start again with short segments.
+     */
     private static final long SHRINK_MILLIS = 60_000;
 
     private static final long RETRY_MILLIS = 1_000;
 
-    /** Segments of stores that have little in them are not longer. */
+    /** The longest segment that counts as small, as in a store with little data. */
     private static final long RESTING_BYTES_MAX = 1 << 20;
 
-    /** So often a writer looks after his segment, in bytes. */
+    /** Bytes written between segment checks. */
     private static final long LOOK_BYTES = 16 << 10;
 
     private final WriteLock lock;
@@ -57,31 +62,31 @@ public final class ActiveSegment {
     private final Signal ahead;
 
     /**
-     * Set before the log or the view changes, cleared when log, index and published sequence agree
-     * again. A plain field, because it must work when neither heap nor stack is left to report
-     * anything: the next writer that finds it set does.
+     * Set before the log or the view changes, and cleared once the log, the memtable and the
+     * published sequence number agree again. A plain field, because it must work when no heap or
+     * stack is left to report an error: the next writer that finds it set reports the error.
      */
     boolean inDoubt;
 
-    /** Whether a buffered write was broken off that {@link #mend} can settle. */
+    /** Whether a stack overflow interrupted a buffered write. {@link #mend} recovers from that. */
     boolean isBrokenOff;
 
-    /** Has log, index and published sequence agree again after that. */
+    /** Makes the log, the memtable and the published sequence number agree again. */
     Runnable mend = () -> {};
 
-    /** The index over the segment. */
+    /** The memtable that indexes the active segment. */
     Memtable memtable;
 
-    /** When so much of the segment is used, the writer has to {@link #look} after it. */
+    /** The segment offset at which the writer must next call {@link #look}. */
     long lookAt;
 
-    /** Whether the next record must go into another segment, because the index is too large. */
+    /** Whether the memtable is full, so that the next record must go into a new segment. */
     boolean isIndexFull;
 
-    /** Whether compaction may be asleep, and would not notice a range deletion. */
+    /** Whether the compaction task may be asleep, and must be woken for a range deletion. */
     boolean isCompactionIdle;
 
-    /** Whether nobody looks for something to sync. */
+    /** Whether the sync task is asleep until the next write. */
     private boolean isResting;
 
     private long prepareAt;
@@ -90,15 +95,18 @@ public final class ActiveSegment {
     private long syncedWritesBefore;
     private long syncedWritesAhead;
 
-    /** Written under the lock, read by statistics. */
+    /** Written under the write lock; read without it for metrics. */
     private volatile long rollStallNanosMax;
 
     /**
+     * Takes over the log's active segment and the view's active memtable.
+     *
      * @param lock the write lock
-     * @param sync sent when there is something to sync after a {@link #rest}
-     * @param flush sent when there is something to flush
-     * @param merges sent when there is enough in the segment for {@link #tidyAtRest}
-     * @param ahead has {@link PagePrefaulter} run
+     * @param sync wakes the sync task at the first write after {@link #rest}
+     * @param flush wakes the flush task when a memtable is sealed
+     * @param merges wakes the compaction task when the segment has enough data for {@link
+     *     #tidyAtRest}
+     * @param ahead triggers the {@link PagePrefaulter}
      */
     public ActiveSegment(
             WriteLock lock,
@@ -140,21 +148,21 @@ public final class ActiveSegment {
     }
 
     /**
-     * Returns how much memory the index over one segment takes at most.
+     * Returns the memory limit of one memtable, in bytes.
      *
-     * @param memoryBudget for the indexes of a store
+     * @param memoryBudget the budget for all memtables of the store, in bytes
      */
     public static long indexBytesMax(long memoryBudget) {
         return memoryBudget / MEMTABLES_IN_BUDGET;
     }
 
     /**
-     * Looks whether the next segment is to be prepared, whether the index takes too much memory,
-     * and whether the writer is to be slowed.
+     * Runs the periodic segment check: requests the next segment when it is due, notes whether the
+     * memtable is full, and decides whether the writer must pass the throttle.
      *
-     * @param syncedWrites how many writes were synced so far
-     * @return how much of the segment is used, from 0 to 1, if the writer may have to wait for
-     *     those who prepare, flush and merge; else 0
+     * @param syncedWrites the number of synced writes so far
+     * @return the used fraction of the segment, from 0 to 1, if the writer must pass the throttle;
+     *     otherwise 0
      */
     double look(long syncedWrites) {
         Segment active = log.active();
@@ -164,7 +172,7 @@ public final class ActiveSegment {
         if (isResting
                 || mustWakeCompaction
                 || used >= Math.min(prepareAt, Math.min(paceAt, aheadAt))) {
-            StackHeadroom.check(); // a task that is only half woken would never run
+            StackHeadroom.check(); // a half-delivered wake-up would never run its task
         }
         if (mustWakeCompaction) {
             merges.send();
@@ -200,8 +208,8 @@ public final class ActiveSegment {
     }
 
     /**
-     * Has the next writer say that there is something to sync. A small segment keeps no pages in
-     * the memory of the process meanwhile: they come back at once when somebody reads.
+     * Makes the next writer wake the sync task. Also drops the pages of a small segment from the
+     * process's resident memory; a read quickly faults them in again.
      */
     void rest() {
         isResting = true;
@@ -212,12 +220,12 @@ public final class ActiveSegment {
     }
 
     void checkWritable() {
-        health.checkOpen(); // first: a store that is closed mends nothing any more
+        health.checkOpen(); // first: a closed store must not attempt recovery
         poisonIfInDoubt();
         health.checkWritable();
     }
 
-    /** Refuses writes for good if an error broke off one, and it cannot be mended. */
+    /** Recovers from an interrupted write if possible; otherwise makes the store read-only. */
     void poisonIfInDoubt() {
         if (isBrokenOff) {
             mend.run();
@@ -229,21 +237,21 @@ public final class ActiveSegment {
         }
     }
 
-    /** Replaces an index that has failed by one that was built again. */
+    /** Replaces a failed memtable by a rebuilt one. */
     void replaceIndex(Memtable rebuilt) {
         Memtable failed = memtable;
         try {
             state.update(view -> view.replacing(failed, rebuilt));
         } finally {
-            memtable = state.view().active(); // that of the readers, whatever failed
+            memtable = state.view().active(); // follow the view, even after a failure
         }
     }
 
     /**
-     * Seals the segment with its memtable, if there is anything in it, so that they can be flushed.
-     * Takes the lock.
+     * Seals the active segment and its memtable for flushing, unless they are empty. Takes the
+     * write lock.
      *
-     * @return number of the first segment that is not sealed
+     * @return the number of the first unsealed segment
      */
     public long seal() {
         lock.lock();
@@ -259,15 +267,15 @@ public final class ActiveSegment {
     }
 
     /**
-     * Does what pays although nobody asks for it, because nobody writes. Not if somebody does at
-     * this moment.
+     * Does maintenance on an idle store. Takes the write lock, and asks to be retried if it is
+     * held.
      *
-     * <p>Seals the segment as above if there is enough in it: what is in tables is read faster, and
-     * need not be read by the next open. Later it continues in a short segment with a small index,
-     * if there is nothing in a long one.
+     * <p>Seals the segment if it has enough data, because tables are faster to read and need no
+     * replay at the next open. Later, if the active segment is long and empty, rolls to a short one
+     * with a small memtable.
      *
-     * @param restMillis for how long nobody has written
-     * @return in how many milliseconds to do it again, see {@link Task#run}
+     * @param restMillis how long the store has been idle
+     * @return milliseconds until the next call, see {@link Task#run}
      */
     public long tidyAtRest(long restMillis) {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
@@ -280,7 +288,7 @@ public final class ActiveSegment {
             isCompactionIdle = restMillis >= RETRY_MILLIS;
             return prepareAt == Long.MAX_VALUE ? sealAtRest() : shrink(restMillis);
         } catch (LogKVException.OutOfSpace e) {
-            return Scheduler.UNTIL_WOKEN; // whoever writes next is told
+            return Scheduler.UNTIL_WOKEN; // the next writer gets the error
         } finally {
             lock.unlock();
         }
@@ -303,15 +311,16 @@ public final class ActiveSegment {
             return SHRINK_MILLIS - restMillis;
         }
         roll(Purpose.REST, clock.millis());
-        sync.send(); // who syncs in the background has its header to sync, and rests then
+        sync.send(); // the sync task fsyncs the new header, then sleeps
         return Scheduler.UNTIL_WOKEN;
     }
 
     /**
-     * Seals the segment as above because there is no space for a writer: what it replaces and
-     * deletes can only go when it is in a table.
+     * Seals the segment because a writer has run out of disk space. The data that the segment
+     * overwrites or deletes can be reclaimed only after it is flushed. Takes the write lock if it
+     * is free.
      *
-     * @return whether to look again soon: there is something to flush now, or somebody writes
+     * @return whether to check again soon: a flush is now or soon possible, or the lock is held
      */
     public boolean sealForSpace() {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
@@ -333,26 +342,27 @@ public final class ActiveSegment {
         }
     }
 
-    /** Makes a bulk load part of the store. */
+    /** Adds the tables of a bulk load to the store. */
     @FunctionalInterface
     public interface Installation {
 
         /**
-         * Does that, in one edit.
+         * Installs the tables in one version edit.
          *
-         * @param next where the log begins after it
-         * @throws IOException if it could not: nothing has changed
+         * @param next the start of the log after the load
+         * @throws IOException if the installation failed; nothing has changed
          */
         void install(LogAnchor next) throws IOException;
     }
 
     /**
-     * Installs a bulk load, and continues after it in the next segment. That is possible only where
-     * all of the log is in tables: they are older than what was loaded, and would be newer if they
-     * were flushed later. Takes the lock.
+     * Installs a bulk load and continues the log in a new segment. Takes the write lock.
      *
-     * @param sequence of everything that was loaded
-     * @return whether that was possible; else the log has to be flushed first
+     * <p>The whole log must already be flushed. Its entries are older than the loaded ones, but a
+     * later flush would place them in a newer sorted run.
+     *
+     * @param sequence the sequence number of all loaded entries
+     * @return false if the log must be flushed first
      */
     public boolean install(long sequence, Installation load) throws IOException {
         lock.lock();
@@ -364,7 +374,7 @@ public final class ActiveSegment {
             if (log.nextSequence() > sequence) {
                 throw new IllegalStateException("too much was written during the load: try again");
             }
-            appender.force(); // whoever reads the log comes past the end of this segment
+            appender.force(); // log readers must get past the end of this segment
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
             LogAnchor anchor = log.nextAfterLoad(sequence + 1);
             Memtable index = index(next, anchor);
@@ -382,9 +392,9 @@ public final class ActiveSegment {
     }
 
     /**
-     * Continues in the next segment.
+     * Seals the active segment and continues the log in the next one.
      *
-     * @param purpose whether for the record that was started, or only to flush this one
+     * @param purpose why the log rolls; for a write, the new segment must fit the started record
      */
     void roll(Purpose purpose, long now) {
         long began = System.nanoTime();
@@ -435,13 +445,17 @@ public final class ActiveSegment {
     }
 
     /**
-     * Early enough to have the next one in time, late enough that a small store never prepares one.
+     * Early enough for the next segment to be ready in time, late enough that a small store never
+     * prepares one.
      */
     private static long prepareAt(Segment segment) {
         return (long) (segment.capacity() * SegmentSupply.AHEAD_FROM);
     }
 
-    /** Returns the longest wait of a writer for the next segment, in nanoseconds. Any thread. */
+    /**
+     * Returns the longest time that a segment roll has stalled a writer, in nanoseconds.
+     * Thread-safe.
+     */
     public long rollStallNanosMax() {
         return rollStallNanosMax;
     }

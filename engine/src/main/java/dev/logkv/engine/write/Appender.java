@@ -15,30 +15,30 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Brings records into the log, and decides what a fault there means: that this write is refused, or
- * that the log is poisoned.
+ * Writes and fsyncs the log, and decides whether a failure only rejects the current write or
+ * poisons the log, which makes the store read-only.
  *
- * <p>The space of a segment is reserved, but a file system that copies on write wants new space for
- * every page that is written again. Where it has none, a store into the mapping or a write to the
- * file fails in the middle. The device is well then, and what has failed can be taken back:
+ * <p>A segment's space is preallocated, but a copy-on-write file system needs new space for every
+ * rewritten page. On a full disk, a write to the mapping or the file can therefore fail partway.
+ * The disk is healthy in that case, and the write can be rolled back:
  *
  * <ul>
- *   <li>A buffered record: the space of all its pages is taken before any of it is stored, so
- *       nothing of it is there.
- *   <li>A group of durable writes: some of it may be in the file. It is cleared, and that is
- *       forced, before anybody is told: else a loss of power could bring a refused write back.
+ *   <li>A buffered record claims the space for all its pages before it is copied, so none of it is
+ *       in the log.
+ *   <li>A group of synced writes may be partly in the file. It is erased and the erasure is fsynced
+ *       before any writer gets the error. Otherwise a power loss could bring back a rejected write.
  * </ul>
  *
- * Neither was indexed or visible, so the log ends where it did, and the next write tries again.
- * Only another process that reads the files may have seen a group; while there is one, none is
- * taken back.
+ * <p>Neither was indexed or visible, so the log ends where it did, and the next write tries again.
+ * Only another process that reads the files may have seen a group, so no group is rolled back while
+ * there is such a reader.
  *
- * <p>A force that fails poisons the log, for want of space too. The kernel says once that it could
- * not write some pages, and counts them as clean: among them may be buffered writes that were
- * acknowledged and read. What was acknowledged as durable was forced before and stays.
+ * <p>A failed fsync always poisons the log, even if the cause is a full disk. The kernel reports a
+ * writeback error once and then marks the pages clean, and they may contain buffered writes that
+ * were acknowledged and read. Writes that were acknowledged as durable were fsynced earlier and are
+ * safe. Any other failure, and any write that cannot be rolled back, also poisons the log.
  *
- * <p>Any other fault poisons the log, and so does what cannot be taken back. Under the write lock,
- * but for {@link #force} and {@link #forceSealed}.
+ * <p>Callers hold the write lock, except for {@link #force} and {@link #forceSealed}.
  */
 public final class Appender {
 
@@ -49,7 +49,7 @@ public final class Appender {
     private final Measures measures;
     private final AtomicLong syncs = new AtomicLong();
 
-    /** Where the log ended before the group that is being staged, or the last one. */
+    /** The end of the log before the current or most recent group; the rollback target. */
     private Log.End beforeGroup;
 
     public Appender(
@@ -63,10 +63,10 @@ public final class Appender {
     }
 
     /**
-     * Returns what a writer is told whose buffered record could not be appended.
+     * Returns the exception for a buffered record that could not be appended.
      *
-     * @return {@link LogKVException.OutOfSpace} if there was none, and the log is as it was; {@link
-     *     LogKVException.Io} if it is poisoned now
+     * @return {@link LogKVException.OutOfSpace} if the disk is full and the log is unchanged;
+     *     {@link LogKVException.Io} if the log is now poisoned
      */
     LogKVException refused(Throwable failure) {
         return refusedOr("a store into the log failed", failure, log::tryRoom);
@@ -75,8 +75,8 @@ public final class Appender {
     /**
      * Continues the log in a blank segment.
      *
-     * @throws LogKVException as {@link #refused} says; the segment is still blank if there is no
-     *     space
+     * @throws LogKVException as described at {@link #refused}; if the disk is full, the segment
+     *     stays blank
      */
     Segment roll(BlankSegment blank, LogAnchor next, long nowMillis) {
         try {
@@ -87,17 +87,17 @@ public final class Appender {
         }
     }
 
-    /** Begins a group of records that are staged. It stays in one segment. */
+    /** Starts a group of staged records. A group never spans segments. */
     void startGroup() {
         beforeGroup = log.end();
     }
 
     /**
-     * Stages the record that was started, as part of a group that ends with {@link #forceStaged}.
+     * Stages the started record as part of a group, which {@link #forceStaged} ends.
      *
-     * @return where its operations begin
-     * @throws LogKVException.OutOfSpace if there is none; the whole group is taken back
-     * @throws LogKVException.Io if the log is poisoned now
+     * @return the segment offset of the record's first operation
+     * @throws LogKVException.OutOfSpace if the disk is full; the whole group is rolled back
+     * @throws LogKVException.Io if the log is now poisoned
      */
     long stage(int operations, long nowMillis) {
         try {
@@ -107,7 +107,7 @@ public final class Appender {
         }
     }
 
-    /** Makes a group durable, or takes it back; throws as {@link #stage} does. */
+    /** Writes and fsyncs the staged group, or rolls it back. Throws like {@link #stage}. */
     void forceStaged() {
         try {
             log.writeStaged();
@@ -125,21 +125,21 @@ public final class Appender {
         event.ended(bytes, 0);
     }
 
-    /** Makes {@link #appendAlone} possible in a segment that was forced. Engine threads only. */
+    /** Enables {@link #appendAlone} for the active segment after an fsync. Engine threads only. */
     void prepareAlone() {
         try {
             log.active().openSynced(directory);
         } catch (IOException e) {
-            // Every write goes the usual way.
+            // Writes keep using group commit.
         }
     }
 
     /**
-     * Appends the record that was started, and makes it durable by one call on the thread of the
-     * caller. Where {@link Log#takesSynced} says that this is possible.
+     * Appends the started record and makes it durable with one synchronous write on the calling
+     * thread. Requires {@link Log#takesSynced}.
      *
-     * @return where its operations begin
-     * @throws LogKVException as {@link #stage} does
+     * @return the segment offset of the record's first operation
+     * @throws LogKVException like {@link #stage}
      */
     long appendAlone(int operations, long nowMillis) {
         startGroup();
@@ -193,17 +193,19 @@ public final class Appender {
         return isOutOfSpace(cause, attempt) ? outOfSpace(cause) : poison(reason, cause);
     }
 
-    /** Writes by calls to the pages that could not be stored to. */
+    /** Probes the pages of a failed memory-mapped write with system calls. */
     @FunctionalInterface
     private interface Attempt {
         void run() throws IOException;
     }
 
     /**
-     * Returns whether a store or a write has failed for want of space. A store does not say why it
-     * failed, and free space says little: btrfs refuses while it still counts some. So the same
-     * pages are written to by calls, on a thread of the engine, since that of a writer may be
-     * interrupted. If they succeed there was no space a moment ago.
+     * Returns whether a write failed because the disk is full.
+     *
+     * <p>A fault in a mapping has no error code, and free space is unreliable: btrfs rejects writes
+     * while it still reports some. So this writes to the same pages with system calls, on an engine
+     * thread because a writer's thread may be interrupted. If the probe succeeds, the disk is
+     * assumed to have been full a moment ago.
      */
     private boolean isOutOfSpace(Throwable failure, Attempt attempt) {
         if (failure instanceof IOException) {
@@ -238,9 +240,9 @@ public final class Appender {
     }
 
     /**
-     * Forces the log, or poisons it.
+     * Fsyncs the log, and poisons it on failure.
      *
-     * @throws LogKVException.Io if the device refuses
+     * @throws LogKVException.Io if the fsync fails
      */
     void force() {
         long bytes = log.unsyncedBytes();
@@ -255,9 +257,9 @@ public final class Appender {
     }
 
     /**
-     * Forces a sealed segment that is to stay for the sake of its values, or poisons the log.
+     * Fsyncs a sealed segment that stays as part of the value log, and poisons the log on failure.
      *
-     * @throws LogKVException.Io if the device refuses
+     * @throws LogKVException.Io if the fsync fails
      */
     void forceSealed(Segment segment) {
         Recorded event = measures.sync("flush");
@@ -270,10 +272,11 @@ public final class Appender {
     }
 
     /**
-     * Leaves a mark that says how far the log is durable, if no record says so: damage to what was
-     * forced would be taken for a torn tail. Where there is no space for it there is none.
+     * Appends a mark that records the log's durable position, unless a record already does. Without
+     * such a witness, recovery would mistake corruption of fsynced data for a torn tail. The mark
+     * is omitted if the disk is full.
      *
-     * @return whether there is a new one
+     * @return whether a mark was appended
      */
     boolean mark(long nowMillis) {
         try {
@@ -287,9 +290,9 @@ public final class Appender {
     }
 
     /**
-     * Ends the log: forces it, and leaves a durable mark that says so. After the last write.
+     * Fsyncs the log and ends it with a durable mark. Call it after the last write.
      *
-     * @throws IOException if the device refuses
+     * @throws IOException if an fsync fails
      */
     void endLog(long nowMillis) throws IOException {
         if (log.unsyncedBytes() > 0) {
@@ -300,7 +303,7 @@ public final class Appender {
         }
     }
 
-    /** Returns how often the log was forced. */
+    /** Returns the number of log fsyncs. */
     long syncs() {
         return syncs.get();
     }

@@ -9,15 +9,15 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * What a transaction writes: a batch that is refused if somebody has changed what the transaction
- * has read.
+ * The commit of an optimistic transaction: a batch that is rejected if another write has changed
+ * anything in the transaction's read set.
  *
- * <p>Most of that is found out {@linkplain #checkAhead before} the write lock is taken. Under the
- * lock only those operations are looked at that came since.
+ * <p>Most of the conflict check runs {@linkplain #checkAhead before} the write lock is taken. Under
+ * the lock, only the operations that arrived since are checked.
  */
 public final class Commit implements Mutation {
 
-    /** So few operations are looked at under the lock, rather than twice. */
+    /** Up to this many new operations are checked under the lock only, not in two passes. */
     private static final long FEW = 64;
 
     private final Several batch;
@@ -27,12 +27,14 @@ public final class Commit implements Mutation {
     private final ConflictChecker changes;
     private final InstantSource clock;
 
-    /** Up to which sequence number nobody has changed what was read. */
+    /** The sequence number up to which the read set is known to be unchanged. */
     private long checkedTo;
 
     /**
-     * @param written what the batch changes
-     * @param sequence at which the transaction has read, registered until this is written
+     * Creates the commit of one transaction.
+     *
+     * @param written supplies the keys that the batch changes
+     * @param sequence the transaction's snapshot, which must stay registered until this is written
      */
     public Commit(
             Several batch,
@@ -52,9 +54,10 @@ public final class Commit implements Mutation {
     }
 
     /**
-     * Checks what was read against all that is visible by now. Without a lock.
+     * Checks the read set against the writes that are visible so far. Call it without the write
+     * lock.
      *
-     * @throws LogKVException.Conflict if some of it was changed
+     * @throws LogKVException.Conflict if part of the read set has changed
      */
     public void checkAhead() {
         long visible = state.visibleSequence();
@@ -79,7 +82,7 @@ public final class Commit implements Mutation {
     }
 
     /**
-     * Checks that every value is still there that was read.
+     * Checks that no value in the read set has expired.
      *
      * @throws LogKVException.Conflict if one has expired
      */
@@ -89,7 +92,7 @@ public final class Commit implements Mutation {
         }
     }
 
-    /** Returns what a transaction is told that has read a value which has expired. */
+    /** Returns the exception for a transaction that read a value which has since expired. */
     public static LogKVException.Conflict expired() {
         return new LogKVException.Conflict(
                 "a value that this transaction has read has expired: run the transaction again");
@@ -100,12 +103,12 @@ public final class Commit implements Mutation {
                 "somebody has changed what this transaction has read: run the transaction again");
     }
 
-    /** Returns whether one of these writes changes what was read. */
+    /** Returns whether a write in the staged group definitely changes the read set. */
     boolean isOvertakenBy(StagedGroup staged) {
         return !reads.isEmpty() && staged.keys().change(reads);
     }
 
-    /** {@inheritDoc} Of a batch only the buckets are known. */
+    /** {@inheritDoc} For a staged batch, only its buckets are known, not its keys. */
     @Override
     public boolean dependsOn(StagedGroup staged) {
         return !reads.isEmpty() && staged.keys().mayChange(reads);

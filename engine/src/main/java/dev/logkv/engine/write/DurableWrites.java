@@ -9,18 +9,19 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Writes that are on the device when they are acknowledged, and that nobody sees before.
+ * Commits synced writes: each is durable before it becomes visible or is acknowledged.
  *
- * <p>{@link GroupCommit} has them written for all that wait, in one turn of the write lock. A
- * writer who is alone writes himself, see {@link #writeAlone}: it takes a good part of the time of
- * a fast device to wake another thread, and to be woken by it.
+ * <p>{@link GroupCommit} passes in all queued writes as one group, which is committed in one
+ * acquisition of the write lock. An uncontended writer commits on its own thread instead ({@link
+ * #writeAlone}), because on a fast disk the handoff to another thread and back is a large part of
+ * the latency.
  */
 final class DurableWrites {
 
-    /** What {@link #writeAlone} returns if somebody else is writing. Nothing was done. */
+    /** Result of {@link #writeAlone} if writers are contending or stalled. Nothing was written. */
     static final long NOT_ALONE = -1;
 
-    /** What it returns if one call cannot do it. Nothing was done. */
+    /** Result of {@link #writeAlone} if one synchronous write cannot do it. Nothing was written. */
     static final long NOT_POSSIBLE = -2;
 
     private final WritePath path;
@@ -46,14 +47,14 @@ final class DurableWrites {
     }
 
     /**
-     * Commits a mutation on the thread of its writer, if nobody else is writing and one call can
-     * bring it to the device: it is short, and all that is before it is there.
+     * Commits a mutation on the calling thread, if no other thread is writing and one synchronous
+     * write can make it durable. The record must be short, and the log before it already durable.
      *
-     * @return the sequence number of its last operation, or {@link #NOT_ALONE}, or {@link
+     * @return the sequence number of its last operation, {@link #NOT_ALONE} or {@link
      *     #NOT_POSSIBLE}
      */
     long writeAlone(Mutation mutation) {
-        // Who waits for the lock already needs longer to get it than this thread to take it again.
+        // Yield to queued threads: this thread could retake the lock faster than they wake up.
         if (throttle.stopped != null || lock.hasQueuedThreads() || !lock.tryLock()) {
             return NOT_ALONE;
         }
@@ -100,16 +101,16 @@ final class DurableWrites {
     }
 
     /**
-     * Waits while writers are stopped, see {@link Throttle#enter}. On their own threads: nobody
-     * would sync meanwhile what others have written.
+     * Waits during a write stall, see {@link Throttle#enter}. Each writer calls this on its own
+     * thread, because a stalled sync task could not fsync what other writers have appended.
      */
     void enter() {
         throttle.enter();
     }
 
     /**
-     * Commits a group of durable writes: all of them are durable, visible and acknowledged when
-     * this returns, or have failed. On the thread of {@link GroupCommit}.
+     * Commits a group of synced writes. On return, each has either failed or is durable, visible
+     * and acknowledged. Runs on the {@link GroupCommit} task.
      */
     void commit(List<PendingWrite> group) {
         double filled;
@@ -142,7 +143,7 @@ final class DurableWrites {
             staged.addOvertaken(write);
             return;
         } else if (mutation.dependsOn(staged)) {
-            finish(staged); // or it would read what was there before
+            finish(staged); // otherwise it would read stale data
             path.checkWritable();
         } else {
             health.checkWritable();
@@ -174,7 +175,7 @@ final class DurableWrites {
         staged.add(write);
     }
 
-    /** Tells a group that nothing of it is in the log. */
+    /** Fails all writes of a group that was rolled back. */
     private void takenBack(StagedGroup staged, LogKVException.OutOfSpace reason) {
         active.inDoubt = false;
         for (PendingWrite write : staged.writes()) {
@@ -184,7 +185,7 @@ final class DurableWrites {
         staged.end();
     }
 
-    /** Brings what was staged to the device, and only then shows it. */
+    /** Makes the staged writes durable, and only then visible. */
     private void finish(StagedGroup staged) {
         if (staged.isEmpty()) {
             return;
@@ -207,15 +208,16 @@ final class DurableWrites {
             staged.end();
             return;
         }
-        // First, so that whoever is acknowledged finds his write counted.
+        // Count first, so that an acknowledged writer sees its write in the metrics.
         path.addSynced(staged.writes().size());
         staged.writes().forEach(PendingWrite::acknowledge);
         staged.end();
     }
 
     /**
-     * Some of what was staged may be in the file already when the store turns read-only. So it is
-     * not said to be refused. Where the store is being closed, it is still written.
+     * Fails the group if the store has become read-only. Part of the group may already be in the
+     * file, so the error reports an unknown outcome, not a rejection. A store that is closing still
+     * writes the group.
      */
     private void checkNotReadOnly() {
         try {
@@ -227,9 +229,7 @@ final class DurableWrites {
         }
     }
 
-    /**
-     * An index that was built again has everything that is in the segment, the rest of a group too.
-     */
+    /** A rebuilt memtable already indexes the whole segment, including the rest of the group. */
     private boolean isIndexed(long sequence) {
         Memtable memtable = active.memtable;
         return sequence < memtable.firstSequence() + memtable.entries();

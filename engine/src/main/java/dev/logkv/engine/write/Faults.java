@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what a background thread met into what the waiting caller throws. */
+/** Rethrows the failure of a background task on the thread that waits for its result. */
 public final class Faults {
 
     private Faults() {}
 
-    /** Waits for a background thread and returns its result, or throws its failure. */
+    /** Waits for a future and returns its result, or throws its failure. */
     public static <T extends @Nullable Object> T await(
             Scheduler scheduler, CompletableFuture<T> future) {
         try {
@@ -23,8 +23,8 @@ public final class Faults {
     }
 
     /**
-     * Throws a failure on as it is, if it is not checked, and as {@link LogKVException.Io}
-     * otherwise.
+     * Rethrows an unchecked failure unchanged. Wraps an {@link IOException} in {@link
+     * LogKVException.Io}, and anything else in {@link IllegalStateException}.
      */
     public static RuntimeException rethrow(@Nullable Throwable failure) {
         switch (failure) {

@@ -15,22 +15,25 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The syncer: the only thread that writes to the log's files while the store is open, and forces
- * them, but for two: a flush forces segments whose values stay, if it has to, and a durable writer
- * who is alone writes himself. Durable writers and callers of {@code sync} leave a request here and
- * wait; while one group is being forced the next one gathers. In between it forces what buffered
- * writers left, so often as the options say.
+ * The sync task, which does group commit and the periodic background fsync of the log.
  *
- * <p>Callers never touch a channel themselves, so an interrupt cannot close one.
+ * <p>Synced writers and callers of {@code sync} queue a request here and wait. While one group is
+ * being fsynced, the next one accumulates. Between groups, the task fsyncs buffered writes at the
+ * configured interval. Requests may come from any thread.
+ *
+ * <p>While the store is open, this task issues the log's write and fsync calls, with two
+ * exceptions: a flush may fsync a segment whose values stay in place, and an uncontended synced
+ * writer writes on its own thread. Callers never use a file channel, so an interrupt cannot close
+ * one.
  */
 public final class GroupCommit implements Task {
 
-    /** How long a group of durable writes may be without a witness in the log. */
+    /** How long a group of synced writes may remain without a witness in the log. */
     private static final long WITNESS_DELAY_MILLIS = 1_000;
 
     private static final long NOBODY = -1;
 
-    /** After a writer has met another one, so many writes go into groups. */
+    /** After contention is seen, this many synced writes skip the single-writer fast path. */
     private static final int WRITES_TOGETHER = 32;
 
     private final WritePath writePath;
@@ -42,10 +45,10 @@ public final class GroupCommit implements Task {
     private final Measures measures;
     private final Signal signal;
 
-    /** Milliseconds between background syncs at most, while somebody reads the log. */
+    /** The longest interval between background fsyncs while the log has a hold. */
     private static final long HELD_INTERVAL_MILLIS = 1_000;
 
-    /** Milliseconds between background syncs; 0 for none. */
+    /** Milliseconds between background fsyncs; 0 for none. */
     private final long intervalMillis;
 
     private final BooleanSupplier isLogHeld;
@@ -56,27 +59,29 @@ public final class GroupCommit implements Task {
     private boolean closed;
     private int togetherLeft;
 
-    /** When somebody wrote alone last, or {@link #NOBODY} if there is a mark after it. */
+    /** The time of the last fast-path write, or {@link #NOBODY} if a mark follows it. */
     private final AtomicLong aloneMillis = new AtomicLong(NOBODY);
 
-    // The syncer's own.
+    // Accessed only by the sync task.
     private long lastSyncMillis;
 
     private long witnessDueMillis = Long.MAX_VALUE;
 
-    /** Whether the next write has this run. Until then there is nothing to sync. */
+    /** Whether the task sleeps until the next write, because there is nothing to fsync. */
     private boolean isResting;
 
     /**
-     * Those who have their turn, until each has its answer. Volatile for whoever abandons them when
-     * the syncer has stopped.
+     * The requests being processed, until all are completed. Volatile, because another thread fails
+     * them after the task has stopped.
      */
     private volatile @Nullable Waiting unanswered;
 
     /**
-     * @param signal has this run
-     * @param intervalMillis milliseconds between background syncs; 0 for none
-     * @param isLogHeld whether somebody reads the log, who sees only what is durable
+     * Creates the task.
+     *
+     * @param signal wakes this task
+     * @param intervalMillis milliseconds between background fsyncs; 0 for none
+     * @param isLogHeld whether the log has a hold; its consumer sees only durable records
      */
     public GroupCommit(
             WritePath writePath,
@@ -102,10 +107,10 @@ public final class GroupCommit implements Task {
     }
 
     /**
-     * Writes a mutation, and returns the sequence number of its last operation. A buffered one does
-     * not come here at all: it goes into the log at once.
+     * Writes a mutation and returns the sequence number of its last operation. A buffered mutation
+     * bypasses the queue and is appended on the calling thread.
      *
-     * @throws LogKVException if it failed
+     * @throws LogKVException if the write failed
      */
     public long write(Mutation mutation, Durability durability) {
         return switch (durability) {
@@ -159,8 +164,8 @@ public final class GroupCommit implements Task {
     }
 
     /**
-     * Returns whether nobody seems to write beside the caller. Virtual threads join a group in any
-     * case: to wait costs them little, and to write would hold up others.
+     * Returns whether the caller appears to be the only writer. Virtual threads always join a
+     * group: waiting is cheap for them, and blocking I/O would hold up other virtual threads.
      */
     private synchronized boolean mayBeAlone() {
         health.checkWritable();
@@ -172,12 +177,12 @@ public final class GroupCommit implements Task {
         return writes.isEmpty() && barriers.isEmpty() && !Thread.currentThread().isVirtual();
     }
 
-    /** Who writes alone beside others makes their groups smaller. */
+    /** Suspends the fast path, which under contention makes the other writers' groups smaller. */
     private synchronized void noteCompany() {
         togetherLeft = WRITES_TOGETHER;
     }
 
-    /** Has this task leave a mark when no writer follows one who was alone. */
+    /** Schedules a mark, in case no later record becomes the witness of a fast-path write. */
     private void noteAlone() {
         if (aloneMillis.getAndSet(scheduler.millis()) == NOBODY) {
             signal.send();
@@ -196,7 +201,7 @@ public final class GroupCommit implements Task {
         return write;
     }
 
-    /** Returns when everything that was appended before is durable. */
+    /** Blocks until everything appended before this call is durable. */
     public void sync() {
         StackHeadroom.check();
         CompletableFuture<@Nullable Void> barrier = new CompletableFuture<>();
@@ -226,7 +231,7 @@ public final class GroupCommit implements Task {
         }
         if (isResting) {
             isResting = false;
-            lastSyncMillis = scheduler.millis(); // what came now may wait as long as any other
+            lastSyncMillis = scheduler.millis(); // the new write gets a full interval
         }
         long alone = aloneMillis.get();
         if (alone != NOBODY) {
@@ -245,9 +250,9 @@ public final class GroupCommit implements Task {
                 leaveWitness();
             }
         } catch (Throwable t) {
-            // Nobody may wait for ever, whatever went wrong. What is done already stays done.
+            // No caller may wait forever, whatever failed. Completed requests keep their result.
             failUnanswered(t);
-            // Neither is a failure of this task: the reason is told, or the store is being closed.
+            // Not a task failure: the cause is already reported, or the store is closing.
             if (health.isReadOnly() || health.isClosed()) {
                 return health.isClosed() ? Scheduler.UNTIL_WOKEN : untilNextRun();
             }
@@ -258,7 +263,7 @@ public final class GroupCommit implements Task {
         return untilNextRun();
     }
 
-    /** Fails those who had their turn and got no answer. */
+    /** Fails the requests that were dequeued but not completed. */
     private void failUnanswered(Throwable reason) {
         Waiting waiting = unanswered;
         if (waiting != null) {
@@ -270,7 +275,7 @@ public final class GroupCommit implements Task {
     private void commit(List<PendingWrite> group) {
         durableWrites.commit(group);
         lastSyncMillis = scheduler.millis();
-        // The next group will be a witness of this one; only where none follows a mark is needed.
+        // The next group will be this one's witness. A mark is needed only if none follows.
         witnessDueMillis = lastSyncMillis + WITNESS_DELAY_MILLIS;
     }
 
@@ -290,7 +295,7 @@ public final class GroupCommit implements Task {
 
     private void leaveWitness() {
         witnessDueMillis = Long.MAX_VALUE;
-        aloneMillis.set(NOBODY); // before the mark: whoever is alone after that says so again
+        aloneMillis.set(NOBODY); // before the mark: a later fast-path write sets it again
         if (!health.isReadOnly()) {
             writePath.leaveWitness();
         }
@@ -301,14 +306,14 @@ public final class GroupCommit implements Task {
     }
 
     /**
-     * Returns whether the store has turned read-only, but not because of its log: what was written
-     * before is still to be synced in time.
+     * Returns whether the store is read-only with a healthy log that has unsynced data. That data
+     * must still be fsynced on schedule.
      */
     private boolean owesSync() {
         return health.isReadOnly() && !health.isPoisoned() && writePath.unsyncedBytes() > 0;
     }
 
-    /** Returns when to sync in the background, in milliseconds of the scheduler. */
+    /** Returns when the next background fsync is due, in scheduler milliseconds. */
     private long syncDueMillis() {
         long interval = intervalMillis == 0 ? Long.MAX_VALUE : intervalMillis;
         if (isLogHeld.getAsBoolean()) {
@@ -319,7 +324,7 @@ public final class GroupCommit implements Task {
 
     private long untilNextRun() {
         if (health.isReadOnly() && !owesSync()) {
-            return Scheduler.UNTIL_WOKEN; // what is due would stay due for ever
+            return Scheduler.UNTIL_WOKEN; // an overdue fsync would stay due forever
         }
         long due = Math.min(syncDueMillis(), witnessDueMillis);
         return isResting || due == Long.MAX_VALUE
@@ -327,12 +332,15 @@ public final class GroupCommit implements Task {
                 : Math.max(1, due - scheduler.millis());
     }
 
-    /** Lets nobody in any more, and fails whoever still waits. When the task has stopped. */
+    /** Rejects new requests and fails the waiting ones. Call it after the task has stopped. */
     public void close() {
         letNobodyIn(Health.closedException(null));
     }
 
-    /** Lets nobody in any more, because of a fault. Some of those who wait may be in the file. */
+    /**
+     * Rejects new requests after a fault and fails the waiting ones, some of which may already be
+     * in the file.
+     */
     public void abandon(Throwable cause) {
         letNobodyIn(
                 new LogKVException.Io(
@@ -351,7 +359,7 @@ public final class GroupCommit implements Task {
     }
 
     private synchronized Waiting takeWaiting() {
-        // All memory first: where there is none nobody may get lost.
+        // Allocate first, so that an OutOfMemoryError loses no request.
         Waiting waiting = new Waiting(writes, barriers);
         List<PendingWrite> noWrites = new ArrayList<>();
         List<CompletableFuture<@Nullable Void>> noBarriers = new ArrayList<>();
@@ -360,7 +368,7 @@ public final class GroupCommit implements Task {
         return waiting;
     }
 
-    /** Who waits for the next turn. */
+    /** The requests for one run of the task. */
     private record Waiting(
             List<PendingWrite> writes, List<CompletableFuture<@Nullable Void>> barriers) {
 

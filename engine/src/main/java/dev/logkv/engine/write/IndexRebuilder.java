@@ -17,11 +17,12 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the index over a segment again when it failed: the log has everything that was in it.
+ * The background task that rebuilds a memtable from its log segment after an insert has failed, for
+ * example for lack of memory.
  *
- * <p>The writer that met the failure waits, with the write lock, because its own operation is in
- * the log and must be visible before anything later is. Readers go on with the old index meanwhile,
- * which has everything that is visible.
+ * <p>The affected writer waits while holding the write lock, because its operation is already in
+ * the log and must become visible before any later one. Meanwhile, readers use the old memtable,
+ * which contains everything that is visible.
  */
 public final class IndexRebuilder implements Task {
 
@@ -43,7 +44,9 @@ public final class IndexRebuilder implements Task {
     private @Nullable Throwable abandoned;
 
     /**
-     * @param signal has this run
+     * Creates the task.
+     *
+     * @param signal wakes this task
      */
     public IndexRebuilder(
             Scheduler scheduler,
@@ -61,9 +64,9 @@ public final class IndexRebuilder implements Task {
     }
 
     /**
-     * Returns a new index over all records of a segment.
+     * Returns a new memtable over all records of a segment. Blocks until the task has built it.
      *
-     * @throws LogKVException.Io if it fails again and again
+     * @throws LogKVException.Io if the rebuild fails repeatedly
      */
     Memtable rebuild(Segment segment, Memtable failed, Throwable cause) {
         CompletableFuture<Memtable> future = new CompletableFuture<>();
@@ -93,10 +96,10 @@ public final class IndexRebuilder implements Task {
         }
         if (wanted != null) {
             Memtable rebuilt = build(wanted);
-            // The writer first: whatever fails after this must not leave it waiting.
+            // Release the writer first: a later failure must not leave it waiting.
             boolean taken = wanted.future().complete(rebuilt);
             synchronized (this) {
-                // By now the writer may have asked for another one.
+                // The writer may already have made a new request.
                 if (request != null && request.future() == wanted.future()) {
                     request = null;
                 }
@@ -138,7 +141,7 @@ public final class IndexRebuilder implements Task {
         }
     }
 
-    /** Fails whoever waits, and everybody who comes later. */
+    /** Fails the waiting request and all later ones. */
     public void abandon(Throwable cause) {
         Request waiting;
         synchronized (this) {

@@ -5,61 +5,64 @@ import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.Log;
 import java.util.Set;
 
-/** What a write puts into the log: one record. */
+/**
+ * A write request that becomes one atomic log record: a single operation, a batch, a
+ * read-modify-write or a transaction commit.
+ */
 @SuppressWarnings({
     "ArrayRecordComponent",
     "MutablePublicArray"
 }) // never compared; only carried to the log
 public sealed interface Mutation permits Mutation.Single, Mutation.Several, Update, Take, Commit {
 
-    /** A value that is not there. */
+    /** The empty value of an operation that has none, such as a delete. */
     byte[] NO_VALUE = {};
 
     /**
-     * Checks what must hold at the moment of the write, against the newest state: that buckets
-     * still exist, or that a key has the expected value. Under the write lock, right before the
-     * record is started. What this throws, the writer is told, and nothing is written.
+     * Checks the preconditions against the newest state, for example that the buckets still exist
+     * or that a key has the expected value. Runs under the write lock, right before the record is
+     * started. If it throws, nothing is written and the writer gets the exception.
      */
     void check();
 
     /**
-     * Returns whether {@link #check} has to see what these writes change. Nobody can read that
-     * before they are on the device.
+     * Returns whether {@link #check} must see the effects of the staged writes. They are not
+     * readable until they are durable, so the group must then be committed first.
      */
     default boolean dependsOn(StagedGroup staged) {
         return false;
     }
 
-    /** Starts the record. */
+    /** Starts this mutation's record in the log's encoder. */
     void start(Log log);
 
-    /** Returns how many operations it has, and so how many sequence numbers it takes. */
+    /** Returns the number of operations, each of which takes one sequence number. */
     int operations();
 
-    /** Adds the keys that it changes. */
+    /** Adds the keys that this mutation changes. */
     void addKeys(WrittenKeys written);
 
     /**
-     * Returns the kind of operation that says which space this may take on a full device: that of a
-     * put if there is one, else that of a range deletion if there is one, else that of a delete.
+     * Returns the operation kind that decides which reserved space this may use on a full disk: put
+     * if it has a put, otherwise range deletion if it has one, otherwise delete.
      */
     byte spaceKind();
 
-    /** What must hold when a mutation is written, see {@link Mutation#check}. */
+    /** A condition that must hold when a mutation is written, see {@link Mutation#check}. */
     @FunctionalInterface
     interface Precondition {
 
-        /** Throws what the writer is told if it does not hold. */
+        /** Throws the exception for the writer if the condition does not hold. */
         void check();
     }
 
-    /** One put or delete. The arrays are the caller's, who waits until it is written. */
+    /** One put or delete. The arrays belong to the caller, which blocks until the write is done. */
     record Single(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis)
             implements Mutation {
 
         @Override
         public void check() {
-            // A put that meets a drop comes before it.
+            // A put that races with a bucket drop is ordered before the drop.
         }
 
         @Override
@@ -89,10 +92,11 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
     }
 
     /**
-     * A batch. It is in all of its buckets or in none, so none of them may be dropped before it.
+     * An atomic batch. It applies to all of its buckets or to none, so none of them may have been
+     * dropped.
      *
-     * @param buckets ids of the buckets that it writes to
-     * @param precondition what must hold when it is appended
+     * @param buckets the ids of the buckets that it writes to
+     * @param precondition checked when the batch is appended
      */
     record Several(
             byte[] encoded,

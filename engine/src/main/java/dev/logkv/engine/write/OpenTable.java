@@ -8,11 +8,12 @@ import java.lang.foreign.Arena;
 import java.util.UUID;
 
 /**
- * A table, and the arena that its mapping lives in. One arena for each table: closing one costs a
- * handshake with all threads, but only then does the device get the space of a deleted file back.
+ * An open table and the arena that owns its memory mapping. Each table has its own arena: closing
+ * one costs a handshake with all threads, but the disk space of a deleted file is not reclaimed
+ * until it is unmapped.
  *
- * @param table open for reading
- * @param arena shared
+ * @param table the table, open for reading
+ * @param arena a shared arena
  */
 public record OpenTable(Table table, Arena arena) {
 
@@ -23,7 +24,7 @@ public record OpenTable(Table table, Arena arena) {
         return open(directory, arena -> Table.open(directory, number, storeId, arena, residency));
     }
 
-    /** Opens a table that was written just now; engine threads only. */
+    /** Opens a newly written table; engine threads only. */
     public static OpenTable openFresh(
             Directory directory, long number, UUID storeId, Residency residency)
             throws IOException {

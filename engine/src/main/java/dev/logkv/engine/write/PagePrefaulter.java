@@ -6,37 +6,37 @@ import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.task.Scheduler;
 
 /**
- * Has the pages of the log ready before a fast writer stores to them. The first store to a page
- * waits as long as the system has it locked, to write back what was there before: up to a tenth of
- * a second where the device is busy. Here somebody waits who has the time.
+ * Prefaults log pages in the background, ahead of a fast buffered writer. The first write to a
+ * mapped page blocks while the kernel has it locked to write back its old contents, which can take
+ * 100 ms on a busy disk. This class takes that wait off the write path.
  *
- * <p>The system may write such a page twice. So this is done for buffered writers only, and only as
- * far ahead as they come soon.
+ * <p>A prefaulted page may be written to disk twice. So pages are prefaulted only for buffered
+ * writers, and only as far as they will reach soon. Not thread-safe.
  */
 public final class PagePrefaulter {
 
-    /** So often a writer has this run, in bytes. */
+    /** Log bytes written between runs. */
     static final long STEP_BYTES = 1 << 20;
 
-    /** Whoever writes less is not worth it, in bytes a millisecond. */
+    /** The lowest write rate that is worth prefaulting for, in bytes per millisecond. */
     private static final long RATE_MIN = 20_000;
 
     /**
-     * So long a writer who was fast has at least {@link #SLOWED_BYTES} ready. Where he is slowed,
-     * the device is busy, and pages are locked for longest.
+     * For this long after a writer was fast, {@link #SLOWED_BYTES} are still prefaulted. A slowdown
+     * suggests a busy disk, which is when pages stay locked longest.
      */
     private static final long FAST_MILLIS = 10_000;
 
     private static final long SLOWED_BYTES = 2 << 20;
 
-    /** How far ahead the pages are ready, as the time until the writer comes. */
+    /** The prefault distance, as the time that the writer needs to cover it. */
     private static final long AHEAD_MILLIS = 150;
 
     private final Log log;
     private final SegmentSupply supply;
     private final Scheduler scheduler;
 
-    /** Where the log ended in the last run, and when that was. */
+    /** The end of the log at the last run, and the time of that run. */
     private long position;
 
     private long millis;
@@ -44,15 +44,15 @@ public final class PagePrefaulter {
     /** When the writer was last fast. */
     private long fastMillis;
 
-    /** How far the log was durable. */
+    /** The log's durable position at the last run. */
     private long durable;
 
     private long segment;
 
-    /** Up to where the pages of that segment are ready, if nothing was synced since. */
+    /** The offset up to which that segment is prefaulted. An fsync resets it. */
     private long done;
 
-    /** The same for the segment after it. */
+    /** The same offset for the next segment. */
     private long doneNext;
 
     public PagePrefaulter(Log log, SegmentSupply supply, Scheduler scheduler) {
@@ -68,7 +68,7 @@ public final class PagePrefaulter {
         return active.header().basePosition() + active.usedBytes();
     }
 
-    /** Looks how fast the writer is, and gets ready what he comes to. For one thread at a time. */
+    /** Measures the write rate and prefaults the pages that the writer will reach soon. */
     public void run() {
         Segment active = log.active();
         long end = endOf(active);
@@ -108,7 +108,7 @@ public final class PagePrefaulter {
         }
     }
 
-    /** Returns how many bytes are made ready for who has written so many in a time. */
+    /** Returns how many bytes to prefault, given the bytes written in an interval. */
     static long bytesAhead(long written, long millis) {
         long rate = written / Math.max(1, millis);
         return rate < RATE_MIN ? 0 : rate * AHEAD_MILLIS;

@@ -2,7 +2,10 @@ package dev.logkv.engine.write;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A durable write that waits for its group. Filled in by the thread that commits the group. */
+/**
+ * A synced write that is queued for group commit. The committing thread fills in the result, and
+ * the writer waits on {@link #acknowledged()}.
+ */
 public final class PendingWrite {
 
     private final Mutation mutation;
@@ -21,8 +24,8 @@ public final class PendingWrite {
     }
 
     /**
-     * Remembers where the operations lie in the active segment, to be indexed when they are
-     * durable.
+     * Records the offsets of the operations in the active segment, so that they can be indexed once
+     * they are durable.
      */
     void appended(long from, long to, long lastSequence) {
         this.from = from;
@@ -42,17 +45,20 @@ public final class PendingWrite {
         return lastSequence;
     }
 
-    /** Lets the writer go on: the write is durable and visible. */
+    /** Releases the writer: the write is durable and visible. */
     void acknowledge() {
         acknowledged.complete(lastSequence);
     }
 
-    /** Lets the writer go on with an exception. */
+    /** Releases the writer with an exception. */
     void fail(Throwable reason) {
         acknowledged.completeExceptionally(reason);
     }
 
-    /** The sequence number of the last operation, once the write is durable and visible. */
+    /**
+     * Returns a future that completes with the sequence number of the last operation once the write
+     * is durable and visible.
+     */
     public CompletableFuture<Long> acknowledged() {
         return acknowledged;
     }

@@ -21,21 +21,24 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Releases what no reader can reach any more: memtables that were flushed or built again, segments
- * and tables that no version lists. Each waits here until no view with it is pinned, and until the
- * {@link PointReads} that were under way have ended; then its memory is freed, its mapping closed
- * and its file deleted or recycled, in that order, so that the device gets its space back.
+ * The background task that releases obsolete memtables, segments and tables once no reader can
+ * reach them. Thread-safe.
+ *
+ * <p>A memtable is retired when it is flushed or rebuilt, and a file when no version lists it. A
+ * retired object waits until no pinned view contains it and the {@link PointReads} that were in
+ * progress have ended. Then its memory is freed, its mapping is closed, and its file is deleted or
+ * recycled, in that order, so that the disk space is reclaimed.
  */
 public final class Reclaimer implements Task {
 
     private static final long RETRY_MILLIS = 20;
 
-    /** Something that new readers do not see. */
+    /** An object that new readers no longer see. */
     private sealed interface Retired {
 
         /**
-         * An index, and the segment under it if that is not part of the log any more. A view may
-         * have the segment under another index, one that was built again since.
+         * A memtable, and its segment if that is no longer part of the log. A view may still
+         * contain the segment with a different, rebuilt memtable.
          *
          * @param stays whether tables point to values in the segment
          */
@@ -56,24 +59,26 @@ public final class Reclaimer implements Task {
     private final Signal signal;
     private final boolean ownsFiles;
 
-    /** One at a time: what two release at once would be closed twice. */
+    /** Serializes releases, so that nothing is closed twice. */
     private final ReentrantLock releasing = new ReentrantLock();
 
     /**
-     * What no view holds, and waits for the reads of a ticket to end. Guarded by {@link
-     * #releasing}.
+     * Objects that are in no view and wait for the point reads of {@link #ticket} to end. Guarded
+     * by {@link #releasing}.
      */
     private List<Retired> ending = List.of();
 
     private long ticket;
 
-    /** Guarded by this. A set: after an error the same things come again. */
+    /** Guarded by this. A set, because a retry after an error retires the same objects again. */
     private final Set<Retired> retired = new LinkedHashSet<>();
 
     /**
-     * @param spaceWait told when something was released
-     * @param signal has this run
-     * @param ownsFiles whether to delete what is released, or to leave that to another process
+     * Creates the task.
+     *
+     * @param spaceWait notified after each release
+     * @param signal wakes this task
+     * @param ownsFiles whether to delete released files; false if another process owns them
      */
     public Reclaimer(
             Directory directory,
@@ -96,27 +101,27 @@ public final class Reclaimer implements Task {
         this.ownsFiles = ownsFiles;
     }
 
-    /** Takes an index that was built again, over a segment that stays. */
+    /** Retires a memtable that was replaced by a rebuilt one. Its segment stays in use. */
     public void retire(Memtable memtable) {
         add(new Retired.Index(memtable, List.of(), true));
     }
 
     /**
-     * Takes a segment that is in tables, and its index. No later view may have it; the present one
-     * may still.
+     * Retires a flushed segment and its memtable. The current view may still contain them, but no
+     * later view may.
      *
-     * @param stays whether tables point to values in it, so that only the log is done with it
+     * @param stays whether tables point to values in the segment, so that it stays in the value log
      */
     public void retire(Memtable memtable, Segment segment, boolean stays) {
         add(new Retired.Index(memtable, List.of(segment), stays));
     }
 
-    /** Takes a segment that no table points to any more; the present view may still. */
+    /** Retires a value segment that no table points to. The current view may still contain it. */
     public void retire(ValueSegment segment) {
         add(new Retired.Values(segment));
     }
 
-    /** Takes a table that no version lists any more; the present view may still. */
+    /** Retires a table that no version lists. The current view may still contain it. */
     public void retire(OpenTable table) {
         add(new Retired.File(table));
     }
@@ -127,15 +132,15 @@ public final class Reclaimer implements Task {
     }
 
     /**
-     * Releases what nobody reads at once, on the calling thread, so that the device has its space
-     * back before more is taken. Engine threads only. What fails is left to the task, which is
-     * signalled already, and fails with it.
+     * Releases unreachable objects on the calling thread, to reclaim disk space before more is
+     * used. Engine threads only. An I/O failure is left to the task, which is already signalled and
+     * will report it.
      */
     public void releaseNow() {
         try {
             run();
         } catch (IOException e) {
-            // the task meets it again
+            // The task retries and reports the failure.
         }
     }
 
@@ -168,18 +173,18 @@ public final class Reclaimer implements Task {
             return RETRY_MILLIS;
         }
         List<Retired> unreachable = ending;
-        ending = List.of(); // what fails now is found again
+        ending = List.of(); // failed releases are found again by the next run
         boolean isBusy = false;
         for (Retired candidate : unreachable) {
             try {
                 release(candidate);
                 forget(candidate);
             } catch (IllegalStateException e) {
-                isBusy = true; // a native call is in the mapping at this moment
+                isBusy = true; // a native call is using the mapping
             }
         }
         spaceWait.freed();
-        return isBusy ? RETRY_MILLIS : releaseUnreachable(); // what came since
+        return isBusy ? RETRY_MILLIS : releaseUnreachable(); // objects retired since
     }
 
     private synchronized List<Retired> waiting() {
@@ -214,7 +219,7 @@ public final class Reclaimer implements Task {
                 for (Segment segment : index.segment()) {
                     forceIfHeld(segment);
                     log.release(segment);
-                    segment.closeFile(); // a force of it may begin at any moment
+                    segment.closeFile(); // an fsync of it may start at any time
                     if (!index.stays()) {
                         segment.close();
                         finish(segment.header().number(), segment.name(), segment.capacity());
@@ -249,20 +254,20 @@ public final class Reclaimer implements Task {
         }
     }
 
-    /** Makes a segment durable for somebody who has begun to hold it since the flush. */
+    /** Fsyncs a segment for a hold that was created after the flush. */
     private void forceIfHeld(Segment segment) {
         try {
             if (finished.isHeldNow()) {
                 log.forceSealed(segment);
             }
         } catch (IOException e) {
-            // All of it is in tables. If power is lost now, its reader is told that it is damaged.
+            // The data is in tables. After a power loss, the hold's consumer would see corruption.
         }
     }
 
     /**
-     * Releases everything, whoever may be reading. When the store is closed. A file that cannot be
-     * deleted stays until the store is opened again.
+     * Releases all retired objects, regardless of readers. Call it when the store closes. A file
+     * that cannot be deleted stays until the next open.
      */
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
@@ -276,7 +281,7 @@ public final class Reclaimer implements Task {
         cleanup.finish();
     }
 
-    /** Returns how many bytes of files wait for readers to let go of them. */
+    /** Returns the size in bytes of the obsolete files that readers or holds still keep. */
     public long waitingBytes() {
         long bytes = finished.heldBytes();
         for (Retired candidate : waiting()) {

@@ -12,17 +12,20 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes segments of the log, as long as their purpose and the space on the device allow, and with
- * an index for what they will probably hold. Engine threads only.
+ * Sizes and creates blank log segments, each with memtable memory for the expected number of
+ * entries. The size depends on the segment's purpose and on the free disk space. Engine threads
+ * only.
  */
 final class SegmentMaker {
 
     /**
-     * What segments are like at present.
+     * The recent workload, from which the next segment is sized.
      *
-     * @param bytes length of the active segment, or of one before it if that is no measure
-     * @param bytesPerEntry how many bytes of a segment there are for each entry
-     * @param filled whether writers wait for the device
+     * @param bytes the length of the active segment, or of an earlier one if the active one is
+     *     atypical
+     * @param bytesPerEntry the average number of log bytes per entry
+     * @param filled whether to write the new segment's zeros to disk, because writes are being
+     *     synced
      */
     record Usual(long bytes, double bytesPerEntry, boolean filled) {}
 
@@ -33,17 +36,19 @@ final class SegmentMaker {
 
     private static final double EXPECTED_MORE = 17.0 / 16;
 
-    /** A segment that is so many times as long as the one before was made for a large record. */
+    /**
+     * A segment more than this many times as long as its predecessor was made for a large record.
+     */
     private static final int GROWTH_MAX = 4;
 
-    /** How long a segment is that nobody writes to for now. */
+    /** The segment length for an idle store. */
     private static final long RESTING_BYTES = 256 << 10;
 
     private final SegmentFactory factory;
     private final MemoryAllocator allocator;
     private final SegmentSupply.Space space;
 
-    /** How many entries an index may have room for; a larger one counts as full. */
+    /** The largest memtable capacity, in entries. A larger memtable would count as full. */
     private final long entriesMax;
 
     SegmentMaker(
@@ -57,16 +62,16 @@ final class SegmentMaker {
         this.entriesMax = MemtableMemory.entriesIn(indexBytesMax);
     }
 
-    /** Returns whether a segment says something of those that follow. */
+    /** Returns whether a segment's length is typical, and so a basis for sizing later segments. */
     static boolean isUsual(long capacity, long previousBytes) {
         return capacity <= GROWTH_MAX * previousBytes;
     }
 
     /**
-     * Makes a segment that somebody waits for.
+     * Creates a segment that a caller is waiting for.
      *
-     * @param capacity what it has to hold at least, its header included, in bytes
-     * @throws LogKVException.OutOfSpace if there is no room for it
+     * @param capacity the minimum length in bytes, including the header
+     * @throws LogKVException.OutOfSpace if there is not enough disk space
      */
     Ready make(long number, long capacity, Purpose purpose, Usual usual) throws IOException {
         try {
@@ -85,23 +90,26 @@ final class SegmentMaker {
     }
 
     /**
-     * Makes a segment that nobody waits for yet.
+     * Creates a segment before it is needed.
      *
-     * @throws LogKVException.OutOfSpace if there is no room for it
+     * @throws LogKVException.OutOfSpace if there is not enough disk space
      */
     Ready makeAhead(long number, Usual usual) throws IOException {
         return make(number, fullSegmentBytes(usual), usual);
     }
 
-    /** Returns the length of a segment that is full before its index is. */
+    /** Returns a segment length at which the segment fills up before its memtable does. */
     private long fullSegmentBytes(Usual usual) throws IOException {
         long indexed = (long) (entriesMax / EXPECTED_MORE * usual.bytesPerEntry());
-        // Steps of two, as everywhere: so a file can be recycled.
+        // Lengths are powers of two, as elsewhere, so that files can be recycled.
         long longest = Math.max(Long.highestOneBit(indexed), space.leastSegmentBytes());
         return Math.min(space.fullSegmentBytes(usual.bytes()), longest);
     }
 
-    /** Makes a tiny segment, with which the active one can be sealed; null if there is no room. */
+    /**
+     * Creates a tiny segment so that the active one can be sealed. Returns null if the disk is
+     * full.
+     */
     @Nullable Ready makeToSeal(long number) throws IOException {
         try {
             return makeForFlush(number);
@@ -110,7 +118,7 @@ final class SegmentMaker {
         }
     }
 
-    /** Returns how much space there is, and how much a segment would need. */
+    /** Returns the free disk space and the space that a segment would need. */
     SpaceWait.Shortage shortage(long capacity, Purpose purpose, Usual usual) throws IOException {
         long length = lengthFor(capacity, purpose, usual);
         return new SpaceWait.Shortage(factory.freeBytes(), length + space.leftByWriters(length));
@@ -158,9 +166,9 @@ final class SegmentMaker {
 
     private long expectedEntries(long capacity, Usual usual) {
         if (!isUsual(capacity, usual.bytes()) || allocator.debt() >= 1) {
-            return 0; // it holds one record, so usually few entries; or memory is short
+            return 0; // one large record has few entries, or memory is short
         }
-        // A little more, so that an index which differs little need not grow.
+        // Add some slack, so that a small change in the workload does not make the memtable grow.
         return Math.min((long) (capacity / usual.bytesPerEntry() * EXPECTED_MORE), entriesMax);
     }
 

@@ -18,16 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the next segment ready before the active one is full: the file, and the memory for its index.
+ * The background task that preallocates the next log segment, and the memory for its memtable,
+ * before the active segment is full.
  *
- * <p>One segment is prepared ahead, once the writer asks for it, so that a store that is only read
- * prepares none. A writer that comes before it is ready, or needs a larger one, waits. When the
- * free-space floor does not allow a segment the writer is refused, and the next one that needs it
- * has the floor looked at again.
+ * <p>At most one segment is prepared ahead, and only at a writer's request, so a store that is only
+ * read prepares none. A writer waits if the segment is not ready or is too short for its record. If
+ * the free-space floor does not allow a new segment, the write is rejected, and the next request
+ * checks the floor again. The state is guarded by this object's monitor.
  */
 public final class SegmentSupply implements Task {
 
-    /** A blank segment, and memory for the index over it. */
+    /** A blank segment and the memory for its memtable. */
     public record Ready(BlankSegment segment, MemtableMemory memory) implements AutoCloseable {
         @Override
         public void close() throws IOException {
@@ -36,63 +37,63 @@ public final class SegmentSupply implements Task {
         }
     }
 
-    /** What the next segment is for. */
+    /**
+     * Why a segment is requested, which decides its length and the reserved space that it may use.
+     */
     enum Purpose {
 
-        /** To be written to. */
+        /** For any write. */
         WRITES,
 
-        /** To be written to, at least for deletions: these are possible when nothing else is. */
+        /** For deletes, which remain possible when the disk is too full for puts. */
         DELETIONS,
 
         /**
-         * To be written to, at least for range deletions. Those give space back without a merge, so
-         * they may take what merges need.
+         * For range deletions. They reclaim space without a compaction, so they may use the space
+         * that is reserved for compactions.
          */
         RANGE_DELETIONS,
 
-        /** To be there while nobody writes: a short one with a small index will do. */
+        /** For an idle store: a short segment with a small memtable is enough. */
         REST,
 
         /**
-         * For the active one to be sealed and flushed. A tiny one will do, whatever is free: if a
-         * flush had to wait for space, a store that has filled its device could never make any.
+         * For sealing and flushing the active segment. A tiny segment is enough, and it may use any
+         * free space: if a flush had to wait for space, a store on a full disk could never reclaim
+         * any.
          */
         FLUSH
     }
 
-    /** Shares out the space on the device. Engine threads only. */
+    /** The disk budget that sizes segments and reserves free space. Engine threads only. */
     public interface Space {
 
-        /** Returns how long the segment is that follows one which is full, or will be. */
+        /** Returns the length of a segment whose predecessor is full, or will be. */
         long fullSegmentBytes(long previousBytes) throws IOException;
 
-        /** Returns how long it is if the one before was sealed with little in it. */
+        /** Returns the length of a segment whose predecessor was sealed with little data. */
         long sealedSegmentBytes(long previousBytes) throws IOException;
 
-        /** Returns how long the shortest one is that is written to. */
+        /** Returns the minimum length of a segment that receives writes. */
         long leastSegmentBytes();
 
-        /** Returns how much whoever makes a segment leaves free on the device. */
+        /** Returns how many bytes must stay free after a segment for puts is created. */
         long leftByWriters(long capacity) throws IOException;
 
-        /** Returns how much one for deletions leaves free. */
+        /** Returns how many bytes must stay free after a segment for deletes is created. */
         long leftByDeletions(long capacity) throws IOException;
 
-        /** Returns how much one for range deletions leaves free. */
+        /** Returns how many bytes must stay free after a segment for range deletions is created. */
         long leftByRangeDeletions(long capacity) throws IOException;
     }
 
-    /** What a writer waits for. */
+    /** A waiting caller's request for a segment. */
     private record Demand(long capacity, Purpose purpose, CompletableFuture<Ready> future) {}
 
-    /** The next one is prepared when so much of the active one is used. */
+    /** The next segment is prepared once this fraction of the active one is used. */
     static final double AHEAD_FROM = 1.0 / 8;
 
-    /**
-     * What the index of the first segments is expected to hold: small records, but not the
-     * smallest.
-     */
+    /** The assumed entry size for the first memtables: small records, but not the smallest. */
     private static final double BYTES_PER_ENTRY = 256;
 
     private final SegmentFactory factory;
@@ -111,26 +112,29 @@ public final class SegmentSupply implements Task {
     private Sealing sealing = Sealing.POSSIBLE;
     private boolean filled;
 
-    /** Whether the one that is ready is no measure for those that follow. */
+    /** Whether the ready segment is for an idle store, and so no basis for sizing later ones. */
     private boolean isForRest;
 
     private long nextNumber;
 
-    /** Length of the active segment, or of one before it if it was made for a large record. */
+    /** The length of the active segment, or of an earlier one if the active one is atypical. */
     private long activeBytes;
 
-    /** How many bytes of a segment there are for each entry. */
+    /** The average number of log bytes per entry. */
     private double bytesPerEntry = BYTES_PER_ENTRY;
 
     private @Nullable Throwable abandoned;
 
     /**
-     * @param finished told how long a file has to be to be recycled
-     * @param spaceWait told when there is no space for a writer, and when there is again
-     * @param signal has this run
-     * @param activeNumber number of the segment that is written to
-     * @param activeBytes its length
-     * @param indexBytesMax how much memory the index over one takes at most
+     * Creates the task.
+     *
+     * @param finished receives the length that a file needs in order to be recycled
+     * @param spaceWait notified when a writer's request fails for lack of space, and when one
+     *     succeeds
+     * @param signal wakes this task
+     * @param activeNumber the number of the active segment
+     * @param activeBytes the length of the active segment
+     * @param indexBytesMax the memory limit of one memtable
      */
     public SegmentSupply(
             SegmentFactory factory,
@@ -158,9 +162,9 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Has the next segment prepared in the background.
+     * Requests that the next segment be prepared in the background.
      *
-     * @param synced whether writers wait for the device at present
+     * @param synced whether there have been recent synced writes
      */
     synchronized void prepareAhead(boolean synced) {
         aheadWanted = true;
@@ -168,7 +172,7 @@ public final class SegmentSupply implements Task {
         signal.send();
     }
 
-    /** Says how many entries there are in so much of a segment at present. */
+    /** Updates the average entry size, from which the next memtable is sized. */
     synchronized void expectEntries(long entries, long bytes) {
         if (entries > 0) {
             bytesPerEntry = (double) bytes / entries;
@@ -176,12 +180,13 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Returns the next segment, which stays here until it is {@link #used}: whatever breaks off a
-     * writer in between, the next one finds it. Under the write lock, so for one caller at a time.
+     * Returns the next segment, waiting for it if necessary. The supply keeps it until {@link
+     * #used} is called, so the next writer finds it if an error interrupts this one. The caller
+     * holds the write lock.
      *
-     * @param capacity what it has to hold at least, its header included, in bytes
-     * @throws LogKVException.OutOfSpace if there is no room for it
-     * @throws LogKVException.Io if the operating system fails
+     * @param capacity the minimum length in bytes, including the header
+     * @throws LogKVException.OutOfSpace if there is not enough disk space
+     * @throws LogKVException.Io if the segment cannot be created
      */
     Ready take(long capacity, Purpose purpose) {
         while (true) {
@@ -204,7 +209,7 @@ public final class SegmentSupply implements Task {
             if (asked == own) {
                 return isOfWriter(purpose) ? awaitAsWriter(own) : Faults.await(scheduler, own);
             }
-            // Left by a writer that an error took away. It may replace what is ready: wait it out.
+            // A failed writer left this request. It may replace the ready segment, so wait for it.
             scheduler.await(asked.handle((_, _) -> Boolean.TRUE));
         }
     }
@@ -216,10 +221,10 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Returns how much further the writer is than the segment that is being prepared for him, from
-     * 0 to 1: both have one way to go, he from where it is begun to the end of his segment.
+     * Returns how far the writer is ahead of the preparation of the next segment, from 0 to 1. The
+     * writer's progress is measured from {@link #AHEAD_FROM} to the end of the active segment.
      *
-     * @param filled how much of the active segment is used, from 0 to 1
+     * @param filled the used fraction of the active segment, from 0 to 1
      */
     double lag(double filled) {
         synchronized (this) {
@@ -231,12 +236,12 @@ public final class SegmentSupply implements Task {
         return Math.max(0, writer - factory.progress());
     }
 
-    /** Returns the segment that comes after the active one, if it is ready. */
+    /** Returns the prepared segment, or null if none is ready. */
     synchronized @Nullable BlankSegment next() {
         return ready == null ? null : ready.segment();
     }
 
-    /** Returns whether {@link #take} would have to wait for nothing. */
+    /** Returns whether a segment is ready, so that {@link #take} need not wait. */
     synchronized boolean isReady() {
         return ready != null && demand == null && abandoned == null;
     }
@@ -248,13 +253,15 @@ public final class SegmentSupply implements Task {
         WITHOUT_SPACE
     }
 
-    /** Has what is needed to seal the active segment prepared, however little space there is. */
+    /**
+     * Requests a segment so that the active one can be sealed, however little disk space is free.
+     */
     synchronized Sealing prepareToSeal() {
         if (isReady()) {
             return Sealing.POSSIBLE;
         }
         if (sealing == Sealing.WITHOUT_SPACE) {
-            sealing = Sealing.POSSIBLE; // it is tried again the next time
+            sealing = Sealing.POSSIBLE; // the next call tries again
             return Sealing.WITHOUT_SPACE;
         }
         sealing = Sealing.SOON;
@@ -263,7 +270,9 @@ public final class SegmentSupply implements Task {
         return sealing;
     }
 
-    /** Hands over what {@link #take} returned: it is part of the log now. */
+    /**
+     * Gives up ownership of the segment that {@link #take} returned, which is now part of the log.
+     */
     synchronized void used() {
         if (ready != null
                 && !isForRest
@@ -311,7 +320,7 @@ public final class SegmentSupply implements Task {
                 delete(tooShort);
             }
             if (wanted.purpose() == Purpose.REST) {
-                // A file that is recycled may be as long as the one that is to be left.
+                // A recycled file could be as long as the segment that is being replaced.
                 finished.wants(Long.MAX_VALUE);
                 finished.deleteSpare();
             }
@@ -350,9 +359,9 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Deletes the segment that was prepared, because a longer one of the same name takes its place.
-     * It is forgotten first: if no longer one can be made, there must be none at all, or the log
-     * would go on in a file that is deleted.
+     * Deletes the prepared segment so that a longer one with the same name can replace it. The
+     * reference is cleared first: if creating the longer one fails, the log must not continue in
+     * the deleted file.
      */
     private void delete(Ready tooShort) throws IOException {
         synchronized (this) {
@@ -363,8 +372,8 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Forgets the segment that was prepared, and has the next run prepare another: something has
-     * failed that may concern it.
+     * Discards the prepared segment after a failure that may have affected it. The next run
+     * prepares another.
      */
     private void dropPrepared(@Nullable Ready prepared, Throwable failure) {
         synchronized (this) {
@@ -399,32 +408,32 @@ public final class SegmentSupply implements Task {
         try {
             made = maker.makeAhead(number, usual);
         } catch (LogKVException.OutOfSpace e) {
-            // Nobody needs it yet. Whoever does will have it tried again, and is told.
+            // No writer needs it yet. The first that does will retry and get the error.
             made = toSeal ? maker.makeToSeal(number) : null;
         }
         synchronized (this) {
             if (toSeal) {
                 sealing = made == null ? Sealing.WITHOUT_SPACE : Sealing.POSSIBLE;
             }
-            aheadWanted = false; // only now: a run that fails is repeated
+            aheadWanted = false; // only now, so that a failed run is repeated
             ready = made;
         }
     }
 
-    /** Returns what segments are like at present. Under the lock of this. */
+    /** Returns the current sizing inputs. The caller holds this object's monitor. */
     private SegmentMaker.Usual usual() {
         return new SegmentMaker.Usual(activeBytes, bytesPerEntry, filled);
     }
 
-    /** Returns the size of the segment that is prepared, and of a file that can become one. */
+    /** Returns the size in bytes of the prepared segment plus the spare file kept for recycling. */
     public long preparedBytes() {
-        long spare = finished.spareBytes(); // may take a while, and writers need the lock below
+        long spare = finished.spareBytes(); // may be slow, so outside the lock that writers need
         synchronized (this) {
             return (ready == null ? 0 : ready.segment().capacity()) + spare;
         }
     }
 
-    /** Refuses whoever waits, and everybody who comes later. */
+    /** Fails the waiting request and all later ones. */
     public void abandon(Throwable cause) {
         Demand waiting;
         synchronized (this) {
@@ -439,9 +448,9 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Gives up the segment that was prepared and not used. When the task has stopped.
+     * Hands the unused prepared segment to the caller. Call it after the task has stopped.
      *
-     * @return it, or null
+     * @return the segment, or null if there is none
      */
     public synchronized @Nullable Ready surrender() {
         Ready unused = ready;

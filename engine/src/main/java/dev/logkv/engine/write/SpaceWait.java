@@ -14,21 +14,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has writers for whom there is no space on the device wait as long as flushes and merges may still
- * give some back: they are refused only when nothing is left that could. Waits have an end in any
- * case, and nobody waits with a lock.
+ * Stalls writers on a full disk while flushes and compactions may still reclaim space. A write is
+ * rejected when nothing more can be reclaimed or the timeout expires. Writers wait without holding
+ * a lock. Thread-safe.
  */
 public final class SpaceWait {
 
     /**
-     * How much there was too little of for a writer.
+     * The disk space that a rejected writer found and needed.
      *
-     * @param freeBytes what is free on the device
-     * @param neededBytes what has to be
+     * @param freeBytes the free space on the disk
+     * @param neededBytes the free space that the write requires
      */
     record Shortage(long freeBytes, long neededBytes) {}
 
-    /** When to try again where there is enough space already, by the last look. */
+    /** The retry delay when the last measurement already shows enough space. */
     private static final long AGAIN_MILLIS = 5;
 
     private final Scheduler scheduler;
@@ -40,7 +40,7 @@ public final class SpaceWait {
     // Guarded by this.
     private @Nullable Shortage shortage;
 
-    /** How often space was given back, and how often it had been at the last refusal. */
+    /** How many times space has been reclaimed, now and as of the last rejection. */
     private long freed;
 
     private long freedBefore;
@@ -49,8 +49,10 @@ public final class SpaceWait {
     private boolean hasEnded;
 
     /**
-     * @param merges has somebody look for something to give back
-     * @param timeout how long each of them waits at most
+     * Creates the wait for one store.
+     *
+     * @param merges wakes the compaction task to reclaim space
+     * @param timeout the longest wait of one write
      */
     public SpaceWait(
             Scheduler scheduler,
@@ -65,31 +67,32 @@ public final class SpaceWait {
         this.timeout = timeout;
     }
 
-    /** Says that there was too little for a writer, who is about to {@linkplain #await wait}. */
+    /** Records the shortage of a writer that is about to {@linkplain #await wait}. */
     synchronized void refused(Shortage shortage) {
         this.shortage = shortage;
         this.freedBefore = freed;
     }
 
-    /** Says that there was enough for a writer. */
+    /** Clears the shortage, because a writer has found enough space. */
     synchronized void served() {
         shortage = null;
         told = false;
     }
 
-    /** Returns how much more the last writer needs who was refused, or 0. */
+    /** Returns how many more bytes the last rejected writer needs, or 0. */
     public synchronized long wantedBytes() {
         return shortage == null ? 0 : Math.max(0, shortage.neededBytes() - shortage.freeBytes());
     }
 
     /**
-     * Does a write again that was refused, each time that some space was given back, until it
-     * succeeds or there is nothing left that could be. Without a lock. Only where the store has
-     * counted too little itself: where a device refuses what it counts as free, as btrfs may,
-     * nobody knows what would help.
+     * Retries a rejected write whenever space is reclaimed, until it succeeds, nothing more can be
+     * reclaimed or the timeout expires. The caller holds no lock.
      *
-     * @return what the write returns
-     * @throws LogKVException.OutOfSpace the last refusal
+     * <p>Only rejections by the store's own space check are retried. If the file system rejects a
+     * write although it reports free space, as btrfs may, it is unknown what would help.
+     *
+     * @return the result of the write
+     * @throws LogKVException.OutOfSpace the last rejection
      */
     long retry(LogKVException.OutOfSpace refusal, LongSupplier write) {
         long deadline = scheduler.millis() + timeout.toMillis();
@@ -109,13 +112,13 @@ public final class SpaceWait {
                 throw last;
             }
         }
-        return write.getAsLong(); // which says why the store takes no writes any more
+        return write.getAsLong(); // throws the reason why the store no longer accepts writes
     }
 
     /**
-     * Waits until some space was given back.
+     * Waits until some space is reclaimed.
      *
-     * @return whether it was; false if nothing is left to give back, or it takes too long
+     * @return true to retry the write; false if nothing more can be reclaimed or the wait timed out
      */
     boolean await(long millisMax) {
         CompletableFuture<Boolean> wait;
@@ -132,13 +135,13 @@ public final class SpaceWait {
             wait = waiting;
         }
         merges.send();
-        if (wantedBytes() == 0) { // there is enough since: somebody else has deleted something
+        if (wantedBytes() == 0) { // enough is free by now: files were deleted elsewhere
             return !scheduler.await(wait, AGAIN_MILLIS) || wait.join();
         }
         return scheduler.await(wait, millisMax) && wait.join();
     }
 
-    /** Lets those who wait try again: some space was given back. */
+    /** Reports that space was reclaimed, so that the waiting writers retry. */
     public void freed() {
         synchronized (this) {
             freed++;
@@ -146,7 +149,7 @@ public final class SpaceWait {
         release(true);
     }
 
-    /** Refuses those who wait: no space can be given back at present. */
+    /** Rejects the waiting writers, because no space can be reclaimed at present. */
     public void exhausted() {
         Shortage untold;
         synchronized (this) {
@@ -159,7 +162,7 @@ public final class SpaceWait {
         release(false);
     }
 
-    /** Refuses those who wait, and everybody who comes later: nothing will be given back. */
+    /** Rejects the waiting writers and all later ones, because space will never be reclaimed. */
     public void end() {
         synchronized (this) {
             hasEnded = true;

@@ -4,22 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Durable writes that are in the log and not yet on the device, so that nobody sees them. For the
- * thread that commits them.
+ * The synced writes of one group commit that are staged in the log but not yet durable or visible.
+ * Not thread-safe; only the committing thread uses it.
  */
 final class StagedGroup {
 
     private final ArrayList<PendingWrite> writes = new ArrayList<>();
 
-    /** Those that conflict with one of the writes. */
+    /** Transactions that conflict with a write in this group. */
     private final List<PendingWrite> overtaken = new ArrayList<>();
 
     private WrittenKeys keys = new WrittenKeys();
 
-    /** Of how many writes there are the keys. */
+    /** The number of writes whose keys are already in {@link #keys}. */
     private int counted;
 
-    /** Has {@link #add} need no memory, for what is in the log by then must be in here. */
+    /** Preallocates for {@link #add}, which must not fail once the write is in the log. */
     void makeRoom() {
         writes.ensureCapacity(writes.size() + 1);
     }
@@ -29,8 +29,8 @@ final class StagedGroup {
     }
 
     /**
-     * Refuses a transaction that conflicts with this group, but later: if it was told before the
-     * group is visible, it would read what was there before once more.
+     * Registers a conflicting transaction, to be failed when this group ends. If it failed before
+     * the group is visible, its retry would read the same stale state.
      */
     void addOvertaken(PendingWrite transaction) {
         overtaken.add(transaction);
@@ -44,7 +44,7 @@ final class StagedGroup {
         return writes.isEmpty();
     }
 
-    /** Returns what this group changes. */
+    /** Returns the keys that this group changes. */
     WrittenKeys keys() {
         while (counted < writes.size()) {
             writes.get(counted++).mutation().addKeys(keys);
@@ -52,7 +52,10 @@ final class StagedGroup {
         return keys;
     }
 
-    /** Begins the next group: these writes are visible, or have failed. */
+    /**
+     * Resets this group once its writes are visible or have failed, and fails the conflicting
+     * transactions.
+     */
     void end() {
         writes.clear();
         counted = 0;

@@ -9,19 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a transaction through that others were always faster than. It announces what it reads, and
- * other writes to that wait before they begin: for a moment only, and with no lock held. One
- * transaction at a time has precedence.
+ * Gives priority to a starved transaction, one that has repeatedly lost conflicts. The transaction
+ * announces its read set, and other writes that may change it wait briefly before they take the
+ * write lock. One transaction at a time has priority. Thread-safe.
  */
 public final class StarvationGuard {
 
-    /** For how long one transaction has precedence at most, beside what the device takes. */
+    /** The longest that a transaction has priority, excluding its waits for synced commits. */
     private static final long MILLIS_MAX = 100;
 
-    /** The same with that: several syncs of a slow device. */
+    /** The limit including those waits: several fsyncs on a slow disk. */
     private static final long MILLIS_MAX_IN_ALL = 5_000;
 
-    /** When to look again whether a turn is over whose end is not known. */
+    /** The polling interval while the end of a turn is unknown. */
     private static final long LOOK_MILLIS = 10;
 
     private static final long NOT_AT_DEVICE = Long.MAX_VALUE;
@@ -29,7 +29,7 @@ public final class StarvationGuard {
     private final Scheduler scheduler;
     private final Measures measures;
 
-    /** Who has precedence, or null; a writer looks here before {@link #giveWay}. */
+    /** The current turn, or null. Writers check this before calling {@link #giveWay}. */
     volatile @Nullable Turn turn;
 
     public StarvationGuard(Scheduler scheduler, Measures measures) {
@@ -37,14 +37,14 @@ public final class StarvationGuard {
         this.measures = measures;
     }
 
-    /** The precedence of one transaction, on the thread that has begun it. */
+    /** The period in which one transaction has priority. Owned by the thread that began it. */
     public final class Turn implements AutoCloseable {
 
         private final Thread owner = Thread.currentThread();
         private final long lastMillis = scheduler.millis() + MILLIS_MAX_IN_ALL;
         private volatile long endMillis = scheduler.millis() + MILLIS_MAX;
 
-        /** Since when a commit waits for the device, for which the transaction can do nothing. */
+        /** When the pending synced commit began. Its wait for the disk does not use up the turn. */
         private volatile long atDeviceMillis = NOT_AT_DEVICE;
 
         private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
@@ -54,23 +54,23 @@ public final class StarvationGuard {
             this.reads = reads;
         }
 
-        /** Announces what the last attempt has read. It must not change any more. */
+        /** Announces the read set of the last attempt, which must not be modified afterwards. */
         public void announce(ReadSet reads) {
             this.reads = reads;
         }
 
-        /** Returns whether others have stopped waiting. */
+        /** Returns whether this turn has timed out, so that other writers no longer wait. */
         public boolean isOver() {
             long now = scheduler.millis();
             return now >= lastMillis || Math.min(now, atDeviceMillis) >= endMillis;
         }
 
-        /** Says that what comes now takes as long as the device does, until {@link #isDone}. */
+        /** Pauses this turn's clock for a synced commit, until {@link #isDone}. */
         void isAtDevice() {
             atDeviceMillis = scheduler.millis();
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // by the owner alone
+        @SuppressWarnings("NonAtomicVolatileUpdate") // only the owner writes
         void isDone() {
             endMillis += scheduler.millis() - atDeviceMillis;
             atDeviceMillis = NOT_AT_DEVICE;
@@ -97,9 +97,9 @@ public final class StarvationGuard {
     }
 
     /**
-     * Waits for a turn and begins it.
+     * Waits until no other transaction has priority, and begins a turn.
      *
-     * @param reads what the last attempt has read. It must not change any more
+     * @param reads the read set of the last attempt, which must not be modified afterwards
      */
     public Turn begin(ReadSet reads) {
         while (true) {
@@ -123,8 +123,8 @@ public final class StarvationGuard {
     }
 
     /**
-     * Waits if a write may change what somebody else with precedence reads. On the thread that
-     * writes, without a lock.
+     * Waits if a mutation may change the read set of another thread's priority transaction. Runs on
+     * the writer's thread, with no lock held.
      */
     void giveWay(Mutation mutation) {
         Turn present = turn;
@@ -138,7 +138,7 @@ public final class StarvationGuard {
         }
     }
 
-    /** Does the same for a put or a delete. */
+    /** Like {@link #giveWay(Mutation)}, for a single put or delete. */
     void giveWay(byte kind, int bucket, byte[] key) {
         giveWay(new Mutation.Single(kind, bucket, key, Mutation.NO_VALUE, 0));
     }

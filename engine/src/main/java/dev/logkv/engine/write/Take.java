@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the first entry of a range, whichever that is when it is written, if it meets a
- * condition.
+ * A mutation that atomically removes the first entry of a key range if it meets a condition. The
+ * entry is chosen under the write lock.
  */
 public final class Take implements Mutation {
 
@@ -23,13 +23,15 @@ public final class Take implements Mutation {
     private final Range range;
     private final Predicate<Entry> condition;
 
-    // What came out last.
+    // The result of the last {@link #check}.
     private @Nullable Entry taken;
 
     /**
-     * @param precondition what else must hold when this is written
-     * @param range whose limit does not matter
-     * @param condition tested under the write lock, so it must be short
+     * Creates the mutation.
+     *
+     * @param precondition checked before the entry is looked up
+     * @param range the range to search; its limit is ignored
+     * @param condition tested under the write lock, so it must be fast
      */
     public Take(
             ReadPath readPath,
@@ -44,7 +46,7 @@ public final class Take implements Mutation {
         this.condition = condition;
     }
 
-    /** Returns the entry, or null if none was removed, once this is written. */
+    /** Returns the removed entry, or null if there was none. Valid after the write. */
     public @Nullable Entry taken() {
         return taken;
     }

@@ -18,43 +18,44 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slows writers when flushes, merges or the next segment fall behind, and stops them at the memory
- * bound.
+ * Write throttling and write stalls. Slows writers when flushes, compactions or the preparation of
+ * the next segment fall behind, and stalls them at the memory limit. Thread-safe.
  *
- * <p>Whoever completes the next {@value #PACE_BYTES} bytes of the log waits a little before his
- * write returns, with no lock held. For flushes and merges he waits in proportion to the square of
- * the debt: a small one slows him only a little, so that the rates of writing and of merging
- * settle. With a steeper beginning, writers would be fast and slow in turns, and leave the
- * processors idle when they are slow.
+ * <p>The writer that completes each {@value #PACE_BYTES} bytes of the log pauses before its write
+ * returns, with no lock held. For flushes and compactions, the pause is proportional to the square
+ * of the debt, a ratio that measures their backlog. A small debt thus costs little, and the write
+ * and compaction rates converge. With a steeper start, writers would oscillate between fast and
+ * slow, and leave the processors idle in the slow phases.
  *
- * <p>Writers are stopped only where another memtable would not fit the memory budget: until one was
- * flushed.
+ * <p>Writers stall when another memtable would not fit the memory budget, until one is flushed.
+ * They also stall briefly while a bulk load is installed.
  */
 public final class Throttle {
 
-    /** After so many bytes of the log somebody pays; small, so that each wait is short. */
+    /** Log bytes written between pauses. Small, so that each pause is short. */
     static final long PACE_BYTES = 64 << 10;
 
-    /** What a debt of 1 costs for so many bytes: 16 MiB a second for one writer. */
+    /** The pause at a debt of 1, which limits a single writer to about 16 MiB/s. */
     private static final long PAUSE_NANOS = 4_000_000;
 
     /**
-     * What it costs for so many bytes to be a whole segment ahead of the one who makes the next: a
-     * writer that is a two-hundredth ahead waits a millisecond, which is 64 MiB a second.
+     * The pause at a {@linkplain SegmentSupply#lag lag} of 1. A lag of 1/200 gives 1 ms, or about
+     * 64 MiB/s.
      */
     private static final long LAG_NANOS = 200_000_000;
 
-    /** No single wait is longer: with the time to wake up, a write takes less than 20 ms. */
+    /** The longest pause. Including wake-up latency, it keeps a write under 20 ms. */
     private static final long PAUSE_NANOS_MAX = 8_000_000;
 
     /**
-     * Memtables that take this part of the memory budget are no debt; as much again is one of 1.
+     * Memtables cause no debt up to the memory budget divided by this, and a debt of 1 at twice
+     * that.
      */
     private static final int MEMORY_FREE_PART = 4;
 
     /**
-     * So many sealed segments, as long as the longest, are no debt, and as many again one of 1:
-     * recovery reads them again, and their files cannot be recycled.
+     * Sealed segments cause no debt up to this many times the longest segment, and a debt of 1 at
+     * twice that. They count because recovery must replay them and their files cannot be recycled.
      */
     private static final int SEALED_FREE = 4;
 
@@ -66,24 +67,29 @@ public final class Throttle {
     private final ToDoubleFunction<Version> mergeDebt;
     private final Measures measures;
 
-    /** Whether nobody is to be stopped any more. Guarded by this. */
+    /** Whether stalls are permanently disabled. Guarded by this. */
     private boolean ended;
 
-    /** How many have asked for silence. Guarded by this. */
+    /** The number of unmatched {@link #beginSilence} calls. Guarded by this. */
     private int silences;
 
     private volatile double debt;
 
-    /** What writers wait for, or null if none has to; a writer looks here before {@link #enter}. */
+    /**
+     * Completes when the stall ends; null if there is none. Writers check this before {@link
+     * #enter}.
+     */
     volatile @Nullable CompletableFuture<@Nullable Void> stopped;
 
     private final AtomicLong pausedNanos = new AtomicLong();
 
     /**
-     * @param memoryBudget of this store alone, in bytes
-     * @param memory tells what the stores take that share some
-     * @param stallTimeout how long nobody stands still any longer than
-     * @param mergeDebt how far the merges of a version are behind
+     * Creates the throttle of one store.
+     *
+     * @param memoryBudget this store's own budget, in bytes
+     * @param memory reports the debt of a budget that several stores share
+     * @param stallTimeout the longest that a write may stall
+     * @param mergeDebt computes the compaction debt of a version
      */
     public Throttle(
             Scheduler scheduler,
@@ -102,7 +108,10 @@ public final class Throttle {
         this.measures = measures;
     }
 
-    /** Looks at the present view, and slows, stops or releases writers. After each change of it. */
+    /**
+     * Recomputes the debt from the current view, and starts or ends a stall. Call it after each
+     * view change.
+     */
     public void look() {
         CompletableFuture<@Nullable Void> released = null;
         synchronized (this) {
@@ -122,7 +131,9 @@ public final class Throttle {
         }
     }
 
-    /** Stops all writers until {@link #endSilence}: some milliseconds, for a bulk load. */
+    /**
+     * Stalls all writers until {@link #endSilence}. A bulk load does this for a few milliseconds.
+     */
     public void beginSilence() {
         synchronized (this) {
             silences++;
@@ -159,7 +170,7 @@ public final class Throttle {
         return (double) all / longest;
     }
 
-    /** Lets writers go for good: there are no more flushes that they could wait for. */
+    /** Fails the stalled writers and disables stalls, because no more flushes will run. */
     public void end(Throwable reason) {
         synchronized (this) {
             ended = true;
@@ -167,7 +178,7 @@ public final class Throttle {
         fail(reason);
     }
 
-    /** Refuses those who are stopped with a reason, until the next {@link #look}. */
+    /** Fails the stalled writers, and lifts the stall until the next {@link #look}. */
     public void fail(Throwable reason) {
         CompletableFuture<@Nullable Void> waiting;
         synchronized (this) {
@@ -180,9 +191,9 @@ public final class Throttle {
     }
 
     /**
-     * Waits while writers are stopped. Before a write, without a lock.
+     * Waits until the current stall, if any, ends. Call it before a write, with no lock held.
      *
-     * @throws LogKVException.Io if that takes too long
+     * @throws LogKVException.Io if the stall timeout expires
      */
     void enter() {
         CompletableFuture<@Nullable Void> wait = stopped;
@@ -214,9 +225,9 @@ public final class Throttle {
     }
 
     /**
-     * Waits for the debt, or for how far the next segment is behind: he who has filled one must not
-     * have to stand still until the other is made. After {@value #PACE_BYTES} bytes, without a
-     * lock.
+     * Pauses the writer for the debt or for the next segment's lag, whichever costs more. Pausing
+     * for the lag avoids one long stall at the end of the segment. Call it every {@value
+     * #PACE_BYTES} bytes, with no lock held.
      *
      * @param lag see {@link SegmentSupply#lag}
      */
@@ -237,7 +248,7 @@ public final class Throttle {
         return debt;
     }
 
-    /** Returns how long writers have waited to be slower, in nanoseconds. */
+    /** Returns the total time that writers have been throttled, in nanoseconds. */
     public long pausedNanos() {
         return pausedNanos.get();
     }

@@ -10,19 +10,20 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or a delete that follows from the value that its key has when it is written. Nothing is
- * written if the value is to stay. For one write; tried again, it is computed again.
+ * An atomic read-modify-write of one key: a put or delete that is computed from the key's current
+ * value under the write lock. Nothing is written if the value stays unchanged. An instance serves
+ * one write, and a retry recomputes the result.
  */
 public final class Update implements Mutation {
 
-    /** Says what becomes of a value. Under the write lock, so this must be short. */
+    /** Computes the new value. Runs under the write lock, so it must be fast. */
     @FunctionalInterface
     public interface Rule {
 
         /**
-         * Returns the next value, null to delete the key, or the same array for no change.
+         * Returns the new value, null to delete the key, or the same array for no change.
          *
-         * @param present the value that is there, or null if there is none
+         * @param present the current value, or null if the key is absent
          */
         byte @Nullable [] apply(byte @Nullable [] present);
     }
@@ -46,14 +47,16 @@ public final class Update implements Mutation {
     private final Rule rule;
     private final @Nullable ExpiryRule expiryRule;
 
-    // What came out last.
+    // The results of the last {@link #check}.
     private byte @Nullable [] present;
     private byte @Nullable [] next;
     private long expiryMillis = Operation.NEVER;
 
     /**
-     * @param precondition what else must hold when this is written
-     * @param expiryRule null if the next value does not expire, which allows a cheaper read
+     * Creates the mutation.
+     *
+     * @param precondition checked before the current value is read
+     * @param expiryRule null if the new value does not expire, which allows a cheaper read
      */
     public Update(
             ReadPath readPath,
@@ -65,17 +68,17 @@ public final class Update implements Mutation {
         this.readPath = readPath;
         this.precondition = precondition;
         this.bucket = bucket;
-        this.key = key.clone(); // the rule and the log must see the same
+        this.key = key.clone(); // the read and the log record must use the same key
         this.rule = rule;
         this.expiryRule = expiryRule;
     }
 
-    /** Returns the value that was there, or null, once this is written. */
+    /** Returns the previous value, or null if the key was absent. Valid after the write. */
     public byte @Nullable [] present() {
         return present;
     }
 
-    /** {@inheritDoc} Then computes what is to be written. */
+    /** {@inheritDoc} Then computes the new value. */
     @Override
     public void check() {
         precondition.check();

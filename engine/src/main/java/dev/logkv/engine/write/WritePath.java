@@ -19,27 +19,28 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The one way into the log. Under one lock: sequence numbers, copy into the segment, checksum,
- * index, publish.
+ * The entry point for writes. Under the store's write lock, a write is assigned sequence numbers,
+ * checksummed, copied into the active log segment, indexed in the memtable and published to
+ * readers. Thread-safe.
  *
- * <p>A buffered write does all of it on its own thread. {@link DurableWrites} mostly queue up
- * outside the lock, at {@link GroupCommit}, and its thread does it for all that wait, in one turn
- * of the lock: one write to the file, one force. So a buffered write that meets a group waits for
- * that group's force, and in return nothing is ever in the log after a record that is not in the
- * file yet, and nothing is visible that could still be lost to a failed force. The design with a
- * pipeline, in which buffered writes pass a group that is being forced, was rejected: their
- * acknowledgement would have to wait all the same, since sequence numbers become visible in order.
+ * <p>A buffered write does all this on the caller's thread. {@link DurableWrites} usually queue
+ * outside the lock in {@link GroupCommit}, whose task commits the whole queue in one acquisition of
+ * the lock, with one write call and one fsync. A buffered write that arrives meanwhile waits for
+ * that fsync. In return, no record ever follows one that is not yet in the file, and no synced
+ * write is visible while a failed fsync could still lose it. A pipeline that lets buffered writes
+ * overtake the group would not help: sequence numbers become visible in order, so their
+ * acknowledgement would still have to wait.
  *
- * <p>What fails before the log fails the write. What fails in the log (a store, a write, a force)
- * poisons it, unless it was for want of space and could be taken back, see {@link Appender}: the
- * store is read-only from then on. What fails in the index has the index built again from the log,
- * while the writer waits.
+ * <p>A failure before the append fails only that write. A failed log write or fsync poisons the log
+ * and makes the store read-only, unless the disk was full and the write could be rolled back; see
+ * {@link Appender}. After a failed memtable insert, the memtable is rebuilt from the log while the
+ * writer waits.
  */
 public final class WritePath {
 
     /**
-     * How often a buffered write looks for the lock to be free before it parks, some microseconds
-     * in all. Where there is one processor nobody else would be running to let go of it.
+     * How many times a buffered write spins for the lock before it parks: a few microseconds in
+     * total. Zero on a single processor, where the lock's owner cannot run meanwhile.
      */
     private static final int LOCK_LOOKS = Runtime.getRuntime().availableProcessors() > 1 ? 100 : 0;
 
@@ -61,6 +62,8 @@ public final class WritePath {
     private final AtomicLong syncedWrites = new AtomicLong();
 
     /**
+     * Creates the write path of one store.
+     *
      * @param lock the write lock
      */
     public WritePath(
@@ -199,8 +202,8 @@ public final class WritePath {
     }
 
     /**
-     * Takes the lock for a buffered write. Whoever has it mostly lets go of it in less than a
-     * microsecond, a fraction of what it takes to park and to be woken.
+     * Takes the lock for a buffered write, spinning first. The lock is usually held for less than a
+     * microsecond, a fraction of the cost of parking and waking.
      */
     private void takeTurn() {
         for (int i = 0; i < LOCK_LOOKS; i++) {
@@ -217,7 +220,7 @@ public final class WritePath {
         }
     }
 
-    /** Looks after the active segment, if it is time, see {@link ActiveSegment#look}. */
+    /** Runs the periodic segment check if it is due, see {@link ActiveSegment#look}. */
     double look() {
         boolean isDue =
                 log.active().usedBytes() >= active.lookAt
@@ -225,7 +228,7 @@ public final class WritePath {
         return isDue ? active.look(syncedWrites.get()) : 0;
     }
 
-    /** Slows a writer who is faster than those who flush and merge. Without the lock. */
+    /** Throttles a writer that outpaces the background work. Call it without the write lock. */
     void pace(double filled) {
         if (filled > 0) {
             throttle.pace(supply.lag(filled));
@@ -239,7 +242,7 @@ public final class WritePath {
         health.checkWritable();
     }
 
-    /** Has the store say so at once, not at the next write, if an error has broken off one. */
+    /** Recovers from or reports an interrupted write now, instead of at the next write. */
     void settleDoubt() {
         lock.lock();
         try {
@@ -260,7 +263,7 @@ public final class WritePath {
             index(appendToLog(operations, now), log.active().usedBytes());
             state.publish(log.nextSequence() - 1);
         } catch (StackOverflowError e) {
-            active.isBrokenOff = true; // by no call: there is no stack left for one
+            active.isBrokenOff = true; // no method call: the stack is exhausted
             throw e;
         }
         active.inDoubt = false;
@@ -279,11 +282,12 @@ public final class WritePath {
     }
 
     /**
-     * Goes on after a buffered write whose caller had no stack left for it. It is stored if the log
-     * has all of it; the index may have a part. Under the lock, on any thread.
+     * Recovers from a stack overflow during a buffered write. The write takes effect if its record
+     * is complete in the log. The memtable is rebuilt, because it may contain only part of the
+     * record. Runs under the write lock, on any thread.
      */
     private void mend() {
-        StackHeadroom.check(); // or the next one does it
+        StackHeadroom.check(); // on overflow, the next writer recovers
         if (active.isBrokenOff) {
             active.isBrokenOff = false;
             try {
@@ -308,13 +312,13 @@ public final class WritePath {
         };
     }
 
-    /** Enters operations of the active segment into the index. */
+    /** Inserts the operations between two offsets of the active segment into the memtable. */
     void index(long from, long to) {
         Memtable memtable = active.memtable;
         try {
             memtable.index(from, to);
         } catch (StackOverflowError e) {
-            throw e; // nothing more can be called here
+            throw e; // no stack is left for a rebuild
         } catch (Throwable t) {
             active.replaceIndex(rebuilder.rebuild(log.active(), memtable, t));
             reclaimer.retire(memtable);
@@ -322,24 +326,21 @@ public final class WritePath {
     }
 
     /**
-     * Declares the store closed, and waits for the write that is under way; there is none from then
-     * on. In this order, so that reads end before: virtual threads that do nothing else may keep a
-     * writer on another one from going on.
+     * Marks the store closed, then waits for the write in progress; no write starts afterwards.
+     * This order ends reads first, because virtual threads that read in a loop could otherwise
+     * starve a writer on another virtual thread.
      */
     public void close() {
         health.close();
         lock.lock();
         try {
-            // Whoever had it is done.
+            // Acquiring the lock proves that the last write has ended.
         } finally {
             lock.unlock();
         }
     }
 
-    /**
-     * Leaves a mark that says how far the log is durable, if no record says so: damage to what was
-     * forced would be taken for a torn tail.
-     */
+    /** Appends a mark if the last fsync has no witness yet, see {@link Appender#mark}. */
     void leaveWitness() {
         lock.lock();
         try {
@@ -355,9 +356,9 @@ public final class WritePath {
     }
 
     /**
-     * Has the next writer wake whoever syncs, who need not look for something to sync until then.
+     * Makes the next writer wake the sync task, so that the task can sleep until then.
      *
-     * @return whether that is so: not if there is something already
+     * @return false if the log has unsynced data, in which case the task must not sleep
      */
     boolean rest() {
         lock.lock();
@@ -373,13 +374,13 @@ public final class WritePath {
     }
 
     /**
-     * Ends the log: forces it, and leaves a durable mark that says so. After the last write.
+     * Fsyncs the log and ends it with a durable mark. Call it after the last write.
      *
-     * @throws IOException if the device refuses
+     * @throws IOException if an fsync fails, or an error has left the last write in doubt
      */
     public void endLog() throws IOException {
         if (active.isBrokenOff) {
-            log.force(); // without a mark, whose number nobody knows: the next open finds the end
+            log.force(); // no mark: its sequence number is unknown; recovery finds the end
             return;
         }
         if (active.inDoubt) {
@@ -389,14 +390,14 @@ public final class WritePath {
     }
 
     /**
-     * The end of the log at some moment.
+     * A consistent pair of a view and the end of the log.
      *
-     * @param view what the store had then, pinned
-     * @param log where its newest segment ended
+     * @param view the view at that point, pinned
+     * @param log the end of the newest segment at that point
      */
     public record End(View view, LogEnd log) {}
 
-    /** Returns where the log ends. The caller unpins the view. */
+    /** Returns the current end of the log. The caller must unpin the view. */
     public End end() {
         lock.lock();
         try {
@@ -407,22 +408,22 @@ public final class WritePath {
         }
     }
 
-    /** Forces the log, see {@link Appender#force}. */
+    /** Fsyncs the log, see {@link Appender#force}. */
     void force() {
         appender.force();
     }
 
-    /** Forces a sealed segment, see {@link Appender#forceSealed}. */
+    /** Fsyncs a sealed segment, see {@link Appender#forceSealed}. */
     public void forceSealed(Segment segment) {
         appender.forceSealed(segment);
     }
 
-    /** Returns how often the log was forced. */
+    /** Returns the number of log fsyncs. */
     public long syncs() {
         return appender.syncs();
     }
 
-    /** Closes the active segment, which the view lacks when an error broke off a roll. */
+    /** Closes the active segment, which is missing from the view if an error interrupted a roll. */
     public void closeActive() throws IOException {
         log.active().close();
     }
@@ -442,7 +443,7 @@ public final class WritePath {
         return log.appendedBytes();
     }
 
-    /** Returns the log position where the log ends. */
+    /** Returns the position of the end of the log. */
     public long endPosition() {
         return log.durablePosition() + log.unsyncedBytes();
     }

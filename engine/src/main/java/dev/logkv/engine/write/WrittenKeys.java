@@ -7,13 +7,16 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What some writes change, as far as that is known before they are written. For one thread. */
+/**
+ * The write set of one or more mutations, as far as it is known before they are written. Used to
+ * detect conflicts with read sets. Not thread-safe.
+ */
 public final class WrittenKeys {
 
     private final Set<BucketKey> keys = new HashSet<>();
     private final JoinedRanges deleted = new JoinedRanges();
 
-    /** Ranges in which there are changes, but not everywhere. */
+    /** Ranges in which some unknown keys change. */
     private final JoinedRanges possible = new JoinedRanges();
 
     public void add(BucketKey key) {
@@ -24,12 +27,12 @@ public final class WrittenKeys {
         keys.addAll(changed);
     }
 
-    /** Adds a range of which everything is deleted; the second place is exclusive. */
+    /** Adds a deleted range; {@code to} is exclusive. */
     public void addDeleted(BucketKey from, BucketKey to) {
         deleted.add(from, to);
     }
 
-    /** Adds a range of which something is changed: to look at that would take longer. */
+    /** Adds a range in which some keys change, when finding the exact keys would cost more. */
     void addPossible(BucketKey from, BucketKey to) {
         possible.add(from, to);
     }
@@ -40,12 +43,12 @@ public final class WrittenKeys {
         others.possible.all().forEach(range -> possible.add(range.getKey(), range.getValue()));
     }
 
-    /** Returns whether something that was read is changed for certain. */
+    /** Returns whether these writes definitely change the read set. */
     boolean change(ReadSet reads) {
         return reads.containsAny(keys) || reads.overlapsAny(deleted);
     }
 
-    /** Returns whether something that was read may be changed. */
+    /** Returns whether these writes may change the read set. */
     boolean mayChange(ReadSet reads) {
         return change(reads) || reads.overlapsAny(possible);
     }
@@ -54,7 +57,7 @@ public final class WrittenKeys {
         return keys.contains(key) || deleted.contains(key) || possible.contains(key);
     }
 
-    /** Returns whether something between two places may be changed, the second exclusive. */
+    /** Returns whether these writes may change a key in a range; {@code to} is exclusive. */
     boolean mayChange(BucketKey from, BucketKey to) {
         return deleted.containsAny(from, to)
                 || possible.containsAny(from, to)
