@@ -6,13 +6,14 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A segment that was prepared and not used yet: a durable file, mapped, of zeros or recycled.
+ * A prepared segment file that has no header or records yet. The file is durable and mapped, and is
+ * either zero-filled or recycled.
  *
- * @param number the number in its name
- * @param file open
- * @param bytes the whole file
+ * @param number the segment number in the file name
+ * @param file the open file
+ * @param bytes the mapping of the whole file
  * @param arena owns the mapping
- * @param prefaultGuard that of the segment which begins here
+ * @param prefaultGuard passed on to the {@link Segment} that starts in this file
  */
 public record BlankSegment(
         long number, StoreFile file, MemorySegment bytes, Arena arena, PrefaultGuard prefaultGuard)
@@ -28,19 +29,20 @@ public record BlankSegment(
     }
 
     /**
-     * Writes a zero after the place of the header, where there is one: a call says why the page
-     * cannot be stored to. Engine threads only.
+     * Probes the first page after an mmap write to it has failed: a write call reports the reason,
+     * which the fault does not. Overwrites the zero after the header with a zero. Engine threads
+     * only.
      */
     public void tryHeader() throws IOException {
         MappedStores.tryPages(file, SegmentHeader.BYTES, SegmentHeader.BYTES + 1);
     }
 
-    /** As {@link Segment#touch}, for the writer who begins here soon, or has. */
+    /** Prefaults pages like {@link Segment#touch}, before or after the segment is started. */
     public long touch(long from, long to) {
         return prefaultGuard.touch(file, bytes, from, to);
     }
 
-    /** Closes file and mapping; the file stays, and the next recovery finds it. */
+    /** Closes the file and the mapping. The file is not deleted; the next recovery finds it. */
     @Override
     public void close() throws IOException {
         prefaultGuard.end();

@@ -3,18 +3,19 @@ package dev.logkv.engine.log;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The mark that a log ends with that was cut after one of its records, or copied up to there. It
- * says that everything before it is durable: or damage there would be taken for the end.
+ * Builds the mark (empty record) that ends a truncated or copied log. The mark is a witness that
+ * everything before it is durable. Without it, recovery would mistake corruption there for a torn
+ * tail.
  */
 public final class EndMark {
 
     private EndMark() {}
 
     /**
-     * Returns the bytes that follow the last record, {@value RecordFormat#HEADER_BYTES} of them.
+     * Returns the {@value RecordFormat#HEADER_BYTES} bytes to write after the last record.
      *
-     * @param header of the segment that the log ends in
-     * @param end after its last operation, where each segment has room for a mark
+     * @param header the header of the log's last segment
+     * @param end the end of its last operation; every segment reserves room for a mark there
      */
     public static MemorySegment of(SegmentHeader header, LogEnd end) {
         MemorySegment mark = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);

@@ -11,27 +11,32 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of the log: where records are appended, how far the log is durable, and what has to be
- * forced to bring that further.
+ * The writer of the write-ahead log. It appends records to the active segment, rolls to new
+ * segments, fsyncs them and tracks the durable position.
  *
- * <p>A record is appended in one of two ways. <em>Buffered</em>: copied into the mapping; the page
- * cache has it from then on, whatever becomes of this process. <em>Staged</em>: collected in a
- * buffer, and written to the file with all that was staged before it by one call of {@link
- * #writeStaged}; storing through the mapping and forcing takes ten times as long, because each
- * force write-protects the page, and writes all of a huge one. Records are in the file in the order
- * of their sequence numbers at any time: nothing is buffered after a record that is staged, so that
- * the end of one process never leaves a hole.
+ * <p>There are two ways to append a record:
  *
- * <p>Appends and rolls are for whoever holds the store's write lock. {@link #force} is for one
- * engine thread at a time, with or without that lock.
+ * <ul>
+ *   <li><em>Buffered</em>: the record is copied into the mapping. It is then in the page cache and
+ *       survives a process crash.
+ *   <li><em>Staged</em>: the record is collected in a buffer, which {@link #writeStaged} writes to
+ *       the file. Synced writes use this path. An mmap write followed by an fsync is much slower,
+ *       because each fsync write-protects the page and writes back the whole of a huge page.
+ * </ul>
+ *
+ * <p>Invariant: records reach the file in sequence number order. Nothing is buffered while a record
+ * is staged, so a process crash never leaves a hole.
+ *
+ * <p>Appends and rolls require the store's write lock. {@link #force} may be called by one engine
+ * thread at a time, with or without that lock.
  */
 public final class Log {
 
     private static final byte[] NO_OPERATIONS = {};
 
     /**
-     * How far the clock may go back without a roll, in milliseconds. Small corrections are common,
-     * and a record gets the time of its predecessor then.
+     * Largest backward clock step that does not cause a roll, in milliseconds. Small corrections
+     * are common; a record then gets its predecessor's timestamp.
      */
     private static final long CLOCK_STEP_MILLIS_MAX = 1_000;
 
@@ -48,10 +53,10 @@ public final class Log {
 
     private final RecordEncoder encoder = new RecordEncoder();
 
-    /** How much is staged at most; the zeros after the last record come on top. */
+    /** Most bytes of staged records, excluding the zero terminator after the last one. */
     private final long stageBytes;
 
-    /** There is one while something is staged. */
+    /** The staging buffer; null while nothing is staged. */
     private @Nullable MemorySegment stage;
 
     private final Queue<Segment> sealedUnforced = new ConcurrentLinkedQueue<>();
@@ -60,16 +65,16 @@ public final class Log {
     private volatile long durablePosition;
 
     /**
-     * Up to where records with operations are in the page cache; marks after them need no force.
-     * Written under the write lock.
+     * Log position up to which records with operations are in the page cache. Marks after it need
+     * no fsync. Written under the write lock.
      */
     @SuppressWarnings("UnusedVariable") // read through END_POSITION
     private long endPosition;
 
-    /** Where the log ended when it was opened. */
+    /** End position of the log when it was opened. */
     private final long openedPosition;
 
-    /** Greatest durable position that a record says. Under the write lock. */
+    /** Greatest durable position stored in any record. Guarded by the write lock. */
     private long witnessedPosition;
 
     private long nextSequence;
@@ -77,9 +82,9 @@ public final class Log {
     private int stagedBytes;
 
     /**
-     * Continues a log that was recovered.
+     * Creates a writer that continues a recovered log.
      *
-     * @param segmentBytesMax how long its segments may become; 0 if it is only read
+     * @param segmentBytesMax maximum segment size; 0 for a read-only log
      */
     public Log(RecoveredLog recovered, long segmentBytesMax) {
         active = recovered.segments().getLast();
@@ -92,24 +97,27 @@ public final class Log {
         witnessedPosition = recovered.witnessedPosition();
     }
 
-    /** No more is ever staged than a segment takes; any record that is staged has to fit. */
+    /**
+     * Returns the staging limit: no more than a segment holds, but enough for any record that can
+     * be staged.
+     */
     private static long stageBytes(long segmentBytes) {
         return Math.clamp(segmentBytes, RecordEncoder.WHOLE_BYTES_MAX, StageBuffers.BYTES);
     }
 
-    /** Starts a record of one operation; {@link #hasRoom} and {@link #append} follow. */
+    /** Starts a record with one operation. Call {@link #hasRoom} and {@link #append} next. */
     public void startOperation(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
         encoder.startOperation(kind, bucket, key, value, expiryMillis);
     }
 
-    /** Starts a record of operations that are encoded already. */
+    /** Starts a record of already encoded operations. */
     public void startBatch(byte[] operations, int length) {
         encoder.startBatch(operations, length);
     }
 
     /**
-     * Returns whether the record that was started fits the active segment, with room for a mark
-     * after it. Times never decrease within a segment, so it does not after the clock was set back.
+     * Returns whether the started record, followed by a mark, fits in the active segment. Returns
+     * false after the clock was set back, because timestamps never decrease within a segment.
      */
     public boolean hasRoom(long nowMillis) {
         Segment segment = active;
@@ -122,16 +130,16 @@ public final class Log {
         return segment.lastMillis() - nowMillis > CLOCK_STEP_MILLIS_MAX;
     }
 
-    /** Returns the capacity that a segment needs for the record that was started, and a mark. */
+    /** Returns the segment capacity needed for the started record and a mark. */
     public long capacityNeeded() {
         return SegmentHeader.BYTES + encoder.recordBytes() + RecordFormat.HEADER_BYTES;
     }
 
     /**
-     * Appends the record that was started, through the mapping.
+     * Appends the started record through the mapping.
      *
-     * @param operations how many operations it has
-     * @return where its operations begin in the active segment; they end at its {@link
+     * @param operations the number of operations in the record
+     * @return the offset of its first operation in the active segment; the operations end at {@link
      *     Segment#usedBytes}
      */
     public long append(int operations, long nowMillis) {
@@ -141,7 +149,7 @@ public final class Log {
         return offset + RecordFormat.HEADER_BYTES;
     }
 
-    /** Goes on at the end of the active segment, after an error that broke off {@link #append}. */
+    /** Rescans the active segment to find its end, after an error has aborted {@link #append}. */
     public void goOn() throws IOException {
         nextSequence = active.settle();
         END_POSITION.setRelease(this, active.endPosition());
@@ -169,11 +177,11 @@ public final class Log {
     }
 
     /**
-     * Stages the record that was started; one that is too long for that is written at once, with
-     * all that was staged before it, and so is any where there is no memory. Engine threads only,
-     * unless it {@link #takesSynced}.
+     * Stages the started record. If it is too long to stage or no buffer can be allocated, it is
+     * written immediately, after the records staged before it. Engine threads only, unless {@link
+     * #takesSynced} is true.
      *
-     * @return like {@link #append}; the bytes are there after {@link #writeStaged}
+     * @return the same offset as {@link #append}; the bytes are readable after {@link #writeStaged}
      */
     public long stage(int operations, long nowMillis) throws IOException {
         if (encoder.recordBytes() > stageBytes - stagedBytes) {
@@ -200,20 +208,21 @@ public final class Log {
     }
 
     /**
-     * Writes a zero to every page that the record which was started would go to, and changes
-     * nothing by it: a call says why a page cannot be stored to. Engine threads only.
+     * Probes the pages of the started record after an mmap write has failed: a write call reports
+     * the reason, which the fault does not. Writes one zero per page and leaves the log unchanged.
+     * Engine threads only.
      */
     public void tryRoom() throws IOException {
         active.tryRoom(encoder.recordBytes());
     }
 
     /**
-     * Where the log ends at some moment.
+     * A saved end of the log, to which {@link #takeBack} can roll back.
      *
-     * @param segment the active one
-     * @param usedBytes of it
-     * @param checksum of its last record
-     * @param operationsPosition end of the last record with operations
+     * @param segment the active segment
+     * @param usedBytes the end offset of its last record
+     * @param checksum the checksum of that record
+     * @param operationsPosition the end position of the last record with operations
      */
     public record End(
             Segment segment,
@@ -223,7 +232,7 @@ public final class Log {
             long operationsPosition,
             long witnessedPosition) {}
 
-    /** Returns where the log ends. Nothing may be staged. */
+    /** Returns the current end of the log. Requires that nothing is staged. */
     public End end() {
         return new End(
                 active,
@@ -235,10 +244,11 @@ public final class Log {
     }
 
     /**
-     * Takes back what was staged since then in the same segment, written or not, and makes it
-     * durable that it is gone. Nothing of it was forced or shown to anybody. Engine threads only.
+     * Rolls back the records staged after {@code end} in the same segment, whether or not they were
+     * written, and makes the rollback durable. None of them may have been synced or made visible.
+     * Engine threads only.
      *
-     * @throws IOException if that fails: the log must not be used for writing any more
+     * @throws IOException if the rollback fails; the log must not be written to again
      */
     public void takeBack(End end) throws IOException {
         if (end.segment() != active) {
@@ -252,7 +262,7 @@ public final class Log {
         force();
     }
 
-    /** Writes what was staged to the file. Engine threads only. */
+    /** Writes the staged records to the file. Engine threads only. */
     public void writeStaged() throws IOException {
         MemorySegment buffer = stage;
         if (buffer != null && stagedBytes > 0) {
@@ -263,22 +273,22 @@ public final class Log {
     }
 
     /**
-     * Returns whether a short record can be written with {@link #writeSynced}. All that is before
-     * it must be durable, marks too: a loss of power would leave a hole in their place.
+     * Returns whether a short record could be written with {@link #writeSynced}. Everything before
+     * it must be durable, including marks; otherwise a power failure could leave a hole.
      */
     public boolean mayTakeSynced() {
         return active.endPosition() == durablePosition && active.takesSynced(0);
     }
 
-    /** Returns whether the record that was started can be staged, and then written that way. */
+    /** Returns whether the started record can be staged and written with {@link #writeSynced}. */
     public boolean takesSynced() {
         return mayTakeSynced() && active.takesSynced(encoder.recordBytes());
     }
 
     /**
-     * Writes the record that was staged to the file, and makes it durable. On any thread.
+     * Writes the staged record and makes it durable in one call. May be called on any thread.
      *
-     * @return false if there was no memory to stage it: it has to be forced
+     * @return false if there was no memory to stage the record; the caller must then {@link #force}
      */
     public boolean writeSynced() throws IOException {
         MemorySegment buffer = stage;
@@ -287,7 +297,7 @@ public final class Log {
         }
         active.writeSynced(stagedFrom, buffer, stagedBytes);
         endStage();
-        isDurableTo(active.endPosition()); // first, or somebody would see something to force
+        isDurableTo(active.endPosition()); // first, or the record would look unsynced
         END_POSITION.setRelease(this, active.endPosition());
         return true;
     }
@@ -300,14 +310,14 @@ public final class Log {
         stagedBytes = 0;
     }
 
-    /** Returns where the log ends. Under the write lock. */
+    /** Returns the current end of the log. Requires the write lock. */
     public LogEnd presentEnd() {
         return new LogEnd(active.usedBytes(), nextSequence, active.lastMillis());
     }
 
     /**
-     * Returns whether the log was forced since the last record said how far it is durable: damage
-     * to what was forced would be taken for a torn tail.
+     * Returns whether operations have become durable that no record witnesses yet. Recovery would
+     * mistake their corruption for a torn tail.
      */
     public boolean lacksWitness() {
         return durablePosition > witnessedPosition
@@ -315,11 +325,11 @@ public final class Log {
     }
 
     /**
-     * Appends a mark, through the mapping: a record without operations, which only says how far the
-     * log is durable. It needs no force of its own. Left out when no record is missing it, or when
-     * its time does not fit the segment any more.
+     * Appends a mark through the mapping. A mark is a record without operations that only stores
+     * the durable position; it needs no fsync itself. It is skipped if no operation lacks a
+     * witness, or if its timestamp no longer fits the segment.
      *
-     * @return whether it was appended
+     * @return whether the mark was appended
      */
     public boolean appendMark(long nowMillis) {
         encoder.startBatch(NO_OPERATIONS, 0);
@@ -331,7 +341,7 @@ public final class Log {
         return wanted;
     }
 
-    /** Returns where the log goes on if the active segment is sealed now. */
+    /** Returns the anchor of the next segment, if the active one is sealed now. */
     public LogAnchor next() {
         return new LogAnchor(
                 active.header().number() + 1,
@@ -343,9 +353,9 @@ public final class Log {
     }
 
     /**
-     * Returns where the log goes on after a {@linkplain LogAnchor#isAfterLoad bulk load}.
+     * Returns the anchor of the first segment after a {@linkplain LogAnchor#isAfterLoad bulk load}.
      *
-     * @param firstSequence greater than the sequence numbers of what was loaded
+     * @param firstSequence greater than the sequence numbers of the loaded entries
      */
     public LogAnchor nextAfterLoad(long firstSequence) {
         LogAnchor next = next();
@@ -359,9 +369,9 @@ public final class Log {
     }
 
     /**
-     * Seals the active segment and continues in a blank one. Nothing may be staged.
+     * Seals the active segment and continues in a blank one. Requires that nothing is staged.
      *
-     * @param next where that is
+     * @param next the anchor of the new segment
      * @return the new active segment
      */
     public Segment roll(BlankSegment blank, LogAnchor next, long nowMillis) {
@@ -382,7 +392,7 @@ public final class Log {
                                 : Math.max(nowMillis, sealed.lastMillis()),
                         blank.capacity());
         Segment started = Segment.start(blank, header);
-        // In this order: force() must find the sealed one when it sees the new one.
+        // Order matters: if force() sees the new segment, it must also find the sealed one.
         sealedUnforced.add(sealed);
         active = started;
         nextSequence = next.firstSequence();
@@ -391,9 +401,9 @@ public final class Log {
     }
 
     /**
-     * Makes everything durable that was appended, and written if it was staged, before the call.
-     * When it throws, the log must not be used for writing any more: the operating system reports a
-     * failed write-back once, and then forgets the bytes.
+     * Fsyncs every record that was buffered, or staged and written, before this call. After a
+     * failure the log must not be written to again: the kernel reports a failed write-back only
+     * once, and does not retry it.
      */
     public void force() throws IOException {
         long target = (long) END_POSITION.getAcquire(this);
@@ -411,14 +421,14 @@ public final class Log {
         isDurableTo(target);
     }
 
-    /** A force may end while a lone writer is done with a record after it. */
+    /** Takes the maximum, since an fsync may finish after a later {@link #writeSynced}. */
     private synchronized void isDurableTo(long position) {
         durablePosition = Math.max(durablePosition, position);
     }
 
     /**
-     * Makes a sealed segment durable, if it is not. As with {@link #force}, nothing can be relied
-     * on when it throws.
+     * Fsyncs a sealed segment unless it is already durable. A failure is as fatal as one of {@link
+     * #force}.
      */
     public void forceSealed(Segment sealed) throws IOException {
         synchronized (sealedUnforced) {
@@ -430,8 +440,8 @@ public final class Log {
     }
 
     /**
-     * Lets go of a sealed segment that is durable elsewhere: it is not forced any more, and may be
-     * closed when this returns. Waits for a force of it that is under way.
+     * Stops tracking a sealed segment whose data is durable elsewhere. It is not synced any more
+     * and may be closed when this returns. Waits for an fsync of it that is in progress.
      */
     public void release(Segment sealed) {
         synchronized (sealedUnforced) {
@@ -439,7 +449,7 @@ public final class Log {
         }
     }
 
-    /** Returns the segment that is appended to. */
+    /** Returns the segment that receives appends. */
     public Segment active() {
         return active;
     }
@@ -454,7 +464,7 @@ public final class Log {
         return Math.max(0, (long) END_POSITION.getAcquire(this) - openedPosition);
     }
 
-    /** Returns the log position up to which the log is durable: where a record ends. */
+    /** Returns the log position up to which the log is durable; always the end of a record. */
     public long durablePosition() {
         return durablePosition;
     }

@@ -4,16 +4,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the log begins: the first segment that is not yet in tables, and what its header has to
- * say. All before it is in tables, and segments with a lower number are not needed any more. With
- * it the log is recovered even if that header never reached the device.
+ * The start of the live log, as the manifest records it: the first unflushed segment and the values
+ * that its header must contain. All earlier operations are in tables, so recovery does not read
+ * lower-numbered segments. The anchor lets recovery proceed even if that header never reached the
+ * disk.
  *
- * @param number of the first segment
- * @param firstSequence sequence number of its first operation
- * @param basePosition log position of its first byte
- * @param previousNumber number of its predecessor, 0 for none
- * @param previousBytes where the last record of the predecessor ends
- * @param previousChecksum checksum of that record, or of the predecessor's header if it has none
+ * @param number the number of the first segment
+ * @param firstSequence the sequence number of its first operation
+ * @param basePosition the log position of its first byte
+ * @param previousNumber the number of its predecessor, or 0 for none
+ * @param previousBytes the end offset of the predecessor's last record
+ * @param previousChecksum the checksum of that record, or of the predecessor's header if it has no
+ *     records
  */
 public record LogAnchor(
         long number,
@@ -23,10 +25,10 @@ public record LogAnchor(
         long previousBytes,
         int previousChecksum) {
 
-    /** Where the log of a new store begins. */
+    /** The anchor of a new store. */
     public static final LogAnchor FIRST = new LogAnchor(1, 1, 0, 0, 0, 0);
 
-    /** Returns the anchor of a log that begins with a segment. */
+    /** Returns the anchor of a log that starts with the given segment. */
     public static LogAnchor at(SegmentHeader header) {
         return new LogAnchor(
                 header.number(),
@@ -38,9 +40,9 @@ public record LogAnchor(
     }
 
     /**
-     * Returns whether the log begins again here after a bulk load. What was loaded is in tables
-     * that no segment before this one leads to, so nothing that replays the log may go on from
-     * there. Previous bytes and checksum still say where that segment ends.
+     * Returns whether the log restarts here after a bulk load. The loaded entries are only in
+     * tables, so a replay of earlier segments must not continue into this one. {@code
+     * previousBytes} and {@code previousChecksum} still describe the end of the preceding segment.
      */
     public boolean isAfterLoad() {
         return previousNumber == 0 && previousBytes > 0;
@@ -65,7 +67,8 @@ public record LogAnchor(
     }
 
     /**
-     * Written out: the first use of what a record has by itself takes longer than a small store.
+     * Explicit because bootstrapping a record's generated method takes longer than opening a small
+     * store.
      */
     @Override
     public boolean equals(@Nullable Object other) {

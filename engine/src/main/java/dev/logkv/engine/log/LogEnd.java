@@ -1,10 +1,10 @@
 package dev.logkv.engine.log;
 
 /**
- * Where a log ended at some moment.
+ * The end of a log at one point in time.
  *
- * @param usedBytes where the last record of the newest segment ended
- * @param nextSequence sequence number of the operation that came next
- * @param millis when that record was appended
+ * @param usedBytes the end offset of the last record in the newest segment
+ * @param nextSequence the sequence number of the next operation
+ * @param millis the time at which that record was appended
  */
 public record LogEnd(long usedBytes, long nextSequence, long millis) {}

@@ -11,17 +11,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the files of a log are, by the numbers of their segments: in the directory of a store that
- * somebody may be writing to, or elsewhere, under other names. Engine threads only.
+ * Access to a log's segment files by segment number. The files may be in the directory of a store
+ * that is being written to, or elsewhere under other names. Engine threads only.
  */
 public interface LogFiles {
 
-    /** Returns the numbers of the segments that there are now, ascending. */
+    /** Returns the numbers of the existing segments in ascending order. */
     List<Long> numbers() throws IOException;
 
     /**
-     * Opens the file of a segment, or returns null if there is none. It may end right after its
-     * last record.
+     * Opens a segment's file, or returns null if it does not exist. The file may end right after
+     * its last record.
      */
     @Nullable StoreFile open(long number) throws IOException;
 
@@ -29,14 +29,12 @@ public interface LogFiles {
     Arena newArena();
 
     /**
-     * Brings a part of a mapped segment into memory, see {@link Directory#load}. Without it, page
-     * faults do.
+     * Reads part of a mapped segment into the page cache, see {@link Directory#load}. The default
+     * leaves that to page faults.
      */
     default void load(long number, MemorySegment mapping, long offset, long bytes) {}
 
-    /**
-     * Returns the header of a segment, or null if there is no such file, or no whole header yet.
-     */
+    /** Returns a segment's header, or null if the file is missing or has no intact header yet. */
     default @Nullable SegmentHeader header(long number) throws IOException {
         byte[] bytes = new byte[SegmentHeader.BYTES];
         MemorySegment header = MemorySegment.ofArray(bytes);
@@ -61,7 +59,7 @@ public interface LogFiles {
         }
     }
 
-    /** Returns the files of a store. */
+    /** Returns the segment files in a store's directory. */
     static LogFiles of(Directory directory) {
         return new LogFiles() {
             @Override

@@ -1,11 +1,11 @@
 package dev.logkv.engine.log;
 
 /**
- * A place in the log between two batches: where somebody goes on reading who has read all before.
+ * A point in the log between two batches, at which a reader can resume.
  *
- * @param segment number of the segment
- * @param offset in its file, in bytes
- * @param nextSequence sequence number of the next operation
+ * @param segment the segment number
+ * @param offset the byte offset in the segment's file
+ * @param nextSequence the sequence number of the next operation
  */
 public record LogPosition(long segment, long offset, long nextSequence) {
 

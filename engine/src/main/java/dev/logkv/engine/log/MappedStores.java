@@ -7,24 +7,27 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Stores into a mapping that the file system may refuse. One that copies on write, such as btrfs,
- * needs new space for every page that is stored to after it was written, whatever was reserved. On
- * a full device the store has no effect then, and the JVM throws an {@link InternalError}.
+ * Helpers for mmap writes that the file system may reject. A copy-on-write file system such as
+ * btrfs needs new space whenever a page is modified after write-back, regardless of preallocation.
+ * On a full disk the write has no effect, and the JVM throws an {@link InternalError}.
  *
- * <p>Compiled code goes on after such a store. The error comes at the next place at which the JVM
- * looks whether the thread is to stop, which may be when the write was acknowledged already. {@link
- * MappedReads#settle} is such a place.
+ * <p>Compiled code keeps running after the failed write. The JVM throws at the thread's next
+ * safepoint poll, which could come after the write was acknowledged. {@link MappedReads#settle}
+ * provides such a poll.
  */
 final class MappedStores {
 
-    /** The least that a system has; of larger pages each is met several times. */
+    /** The smallest page size of any system. Larger pages are touched several times. */
     static final int PAGE_BYTES = 4 << 10;
 
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     private MappedStores() {}
 
-    /** Does what {@link Segment} does to claim its pages through calls, which say what is wrong. */
+    /**
+     * Touches the same pages as {@link Segment} does before an append, but with write calls, which
+     * report why they fail.
+     */
     static void tryPages(StoreFile file, long from, long to) throws IOException {
         MemorySegment zero = MemorySegment.ofArray(new byte[1]);
         file.write(from, zero);
@@ -34,8 +37,8 @@ final class MappedStores {
     }
 
     /**
-     * Clears what was stored and was not to be, as far as the pages take it: one that refuses now
-     * may have taken nothing before either. Whoever calls this looks whether a record is left.
+     * Zeros the range of a failed write, skipping pages that reject the zeros: they may have
+     * rejected the original write too. The caller must check that no record remains.
      */
     static void clear(MemorySegment bytes, long from, long to) {
         for (long at = from; at < to; ) {
@@ -44,7 +47,7 @@ final class MappedStores {
                 MemorySegment.copy(ZEROS, 0, bytes, ValueLayout.JAVA_BYTE, at, (int) (next - at));
                 MappedReads.settle();
             } catch (InternalError e) {
-                // the next one may take it
+                // the next page may accept the write
             }
             at = next;
         }

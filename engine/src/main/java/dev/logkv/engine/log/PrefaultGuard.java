@@ -8,63 +8,66 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps two apart who store to one segment: its writer, and whoever gets the pages ready that he
- * comes to next. Each says where he is about to store before he looks where the other one is. So at
- * least one of them sees the other: the writer waits then, and the other one leaves the page to
- * him.
+ * Stops a segment's writer and the prefault thread from writing the same page.
+ *
+ * <p>Each side publishes the range that it is about to write before it reads the other side's
+ * range, so at least one of them sees a conflict. The writer then waits, and the prefault thread
+ * skips the page.
  */
 final class PrefaultGuard {
 
-    /** The writer takes at least so much at a time, so that he seldom has to look. */
+    /** Minimum bytes that the writer claims at a time, so that it rarely has to check. */
     private static final long STEP_BYTES = 64 << 10;
 
     private static final long NOWHERE = Long.MAX_VALUE;
 
-    /** So long a writer waits between two looks. */
+    /** Pause between two checks for a conflict. */
     private static final long WAIT_NANOS = 50_000;
 
-    /** The writer stores to nothing from here on. Written under the write lock. */
+    /** End of the writer's range; it writes nothing from here on. Written under the write lock. */
     private volatile long taken;
 
-    /** Where pages are being made ready from, by one thread at a time. */
+    /** Start of the range that is being prefaulted. Written by one thread at a time. */
     private volatile long touched = NOWHERE;
 
     /**
-     * @param taken where the segment has been stored to
+     * @param taken the end of the bytes already written to the segment
      */
     PrefaultGuard(long taken) {
         this.taken = taken;
     }
 
     /**
-     * Has the writer store up to a place, and a little further. Under the write lock.
+     * Extends the writer's range to {@code end} and a little further, waiting for a prefault in
+     * that range. Requires the write lock.
      *
-     * @return how far, at least to the end that he needs
+     * @return the new end of the range, at least {@code end}
      */
     long take(long end) {
         long next = pageFrom(end + STEP_BYTES);
         taken = next;
         while (touched < next) {
-            LockSupport.parkNanos(WAIT_NANOS); // the pages would make him wait as long
+            LockSupport.parkNanos(WAIT_NANOS); // the page faults would take as long
         }
         return next;
     }
 
     /**
-     * Writes zeros between two places, as far as that is not the writer's yet: what lies there
-     * counts for nothing. Then stores one to each page, so that the mapping has it too.
+     * Prefaults the part of a range that the writer has not claimed, whose content is irrelevant.
+     * Zeros it with write calls, then writes one byte per page through the mapping.
      *
-     * <p>The call waits where pages are locked, and needs none that others have taken; it holds up
-     * nobody. A store that waits holds up every garbage collection.
+     * <p>The write calls go first because they do the waiting, for example for locked pages,
+     * without blocking other threads. A thread that waits in a page fault delays every garbage
+     * collection.
      *
-     * <p>Does nothing more if the device refuses, or nobody writes here any more.
+     * <p>Gives up silently after an I/O error or after {@link #end}.
      *
-     * @return where to go on: the beginning of a page, or the end of the file. A page that is
-     *     written in part would have to be read first.
+     * @return the offset for the next call: a page boundary or the end of the file, because a
+     *     partly written page would have to be read first
      */
     long touch(StoreFile file, MemorySegment bytes, long from, long to) {
         long last = Math.min(pageFrom(Math.min(to, bytes.byteSize())), bytes.byteSize());
-        long piece = STEP_BYTES; // the first ones are short: the writer may be close
+        long piece = STEP_BYTES; // start small: the writer may be close
         try {
             for (long at = from; at < last; ) {
                 long call = (at & -StoreFile.CALL_BYTES) + StoreFile.CALL_BYTES;
@@ -79,7 +82,7 @@ final class PrefaultGuard {
                 piece = Math.min(2 * piece, StoreFile.CALL_BYTES);
             }
         } catch (IOException | InternalError | IllegalStateException e) {
-            MappedReads.takeFault(); // whoever stores there is told
+            MappedReads.takeFault(); // the writer's own write reports the error
         } finally {
             touched = NOWHERE;
         }
@@ -87,8 +90,8 @@ final class PrefaultGuard {
     }
 
     /**
-     * Has nobody get pages ready any more, and waits for who does. Before the file is closed: it
-     * may become another segment, which knows nothing of this.
+     * Disables prefaulting and waits for a call in progress. Call this before closing the file,
+     * because it may be recycled as a segment with a different guard.
      */
     void end() {
         taken = Long.MAX_VALUE;
@@ -97,7 +100,7 @@ final class PrefaultGuard {
         }
     }
 
-    /** Returns where the first page begins from a place on. */
+    /** Rounds an offset up to a page boundary. */
     private static long pageFrom(long place) {
         return (place + MappedStores.PAGE_BYTES - 1) & -MappedStores.PAGE_BYTES;
     }

@@ -11,27 +11,28 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Puts one record together in an array of its own, and copies it to where it goes.
+ * Encodes and checksums one log record, and copies it to a mapping or staging buffer. Not
+ * thread-safe.
  *
- * <p>Everything is copied into the array first and checksummed there: another thread may change the
- * caller's arrays meanwhile, and a checksum that does not match the bytes would turn into a damaged
- * log. A record longer than the array passes through it piece by piece. For one thread at a time.
+ * <p>The bytes are copied into a private array and checksummed there. Another thread may modify the
+ * caller's arrays concurrently, and a checksum that does not match the bytes would corrupt the log.
+ * A record longer than the array passes through it in chunks.
  */
 public final class RecordEncoder {
 
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** The longest record that is put together in one piece, in bytes. */
+    /** The longest record that is encoded in a single chunk, in bytes. */
     static final int WHOLE_BYTES_MAX = 128 << 10;
 
     private static final long OFFSET_STEP = 0x9E3779B97F4A7C15L;
     private static final long MIX = 0xD6E8FEB86659FD93L;
 
-    /** Enough for small records; longer ones have it grow. */
+    /** Initial size of the array, which grows for longer records. */
     private static final int BYTES_FIRST = 2 << 10;
 
-    /** Holds the head of any operation with its key, and most whole records. */
+    /** Large enough for the header and key of any operation, and for most entire records. */
     private byte[] bytes = new byte[BYTES_FIRST];
 
     private final CRC32C crc = new CRC32C();
@@ -40,7 +41,7 @@ public final class RecordEncoder {
     private byte[] body = {};
     private int bodyBytes;
 
-    /** Starts a record of one operation. The value is not copied yet. */
+    /** Starts a record with one operation. The value is not copied yet. */
     void startOperation(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
         makeRoom((long) Operation.HEAD_BYTES_MAX + key.length + value.length);
         headBytes =
@@ -56,7 +57,7 @@ public final class RecordEncoder {
         bodyBytes = value.length;
     }
 
-    /** Starts a record of operations that are encoded already. They are not copied yet. */
+    /** Starts a record of already encoded operations. They are not copied yet. */
     void startBatch(byte[] operations, int length) {
         makeRoom(length);
         headBytes = RecordFormat.HEADER_BYTES;
@@ -71,7 +72,7 @@ public final class RecordEncoder {
         }
     }
 
-    /** Returns the length of the record, in bytes; may exceed what a record can hold. */
+    /** Returns the record's length in bytes, which may exceed the format's limit. */
     long recordBytes() {
         return (long) headBytes + bodyBytes;
     }
@@ -82,10 +83,10 @@ public final class RecordEncoder {
     }
 
     /**
-     * Completes the record and copies it.
+     * Fills in the record's header and copies the record to the target.
      *
-     * @param target where to, with room for the record from {@code targetOffset} on
-     * @param offset where the record begins in its segment
+     * @param target must have room for the record at {@code targetOffset}
+     * @param offset the record's offset in its segment
      * @return the checksum
      */
     int copyTo(
@@ -137,7 +138,7 @@ public final class RecordEncoder {
         MemorySegment.copy(bytes, 0, target, ValueLayout.JAVA_BYTE, targetOffset, count);
     }
 
-    /** Returns what the checksums of a segment's records are mixed with. */
+    /** Returns the seed that is mixed into the checksums of a segment's records. */
     public static long seed(UUID storeId, long segment) {
         return mix(
                 storeId.getMostSignificantBits()

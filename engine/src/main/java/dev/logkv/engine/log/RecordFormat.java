@@ -1,21 +1,22 @@
 package dev.logkv.engine.log;
 
 /**
- * The layout of a record: one atomic batch in the log. Byte map: docs/format/log.md.
+ * The layout of a log record, which is one atomic batch. See docs/format/log.md.
  *
  * <pre>
- *  0  checksum         u32  CRC32C of all after it, mixed with segment and offset
- *  4  length           u32  of the whole record; zero never parses
- *  8  sequenceDelta    u32  first sequence number, less the segment's
- * 12  timeDelta        u32  append time in ms, less the segment's creation
- * 16  durableDistance  u32  from the point up to which the log was known durable to this record
+ *  0  checksum         u32  CRC32C of the remaining bytes, mixed with segment and offset
+ *  4  length           u32  of the entire record; zero is never valid
+ *  8  sequenceDelta    u32  first sequence number minus the segment's
+ * 12  timeDelta        u32  append time minus the segment's creation time, in ms
+ * 16  durableDistance  u32  this record's log position minus the known durable position
  * 20  operations            see Operation; each takes one sequence number
  * </pre>
  *
- * A record without operations only says how far the log is durable.
+ * A record without operations is a <em>mark</em>, which only stores the durable position.
  *
- * <p>The checksum is mixed with the store, the segment's number and the record's offset: bytes of a
- * recycled file, of another store, or of a segment that somebody stored as a value never pass.
+ * <p>The checksum is mixed with the store id, the segment number and the record's offset. It
+ * therefore rejects stale records in a recycled file, records of another store, and a segment that
+ * was stored as a value.
  */
 public final class RecordFormat {
 
@@ -28,9 +29,7 @@ public final class RecordFormat {
     /** Bytes before the operations. On disk: never change. */
     public static final int HEADER_BYTES = 20;
 
-    /**
-     * Durable distance of a record that knows of nothing durable in reach. On disk: never change.
-     */
+    /** The durable distance that means unknown or out of range. On disk: never change. */
     public static final int DURABLE_UNKNOWN = -1;
 
     /** The largest delta of a sequence number or a time: 32 bits, unsigned. */

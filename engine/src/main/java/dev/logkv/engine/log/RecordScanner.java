@@ -12,32 +12,36 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of a segment one after the other and checks each completely: length, checksum,
- * sequence number, operations. Stops at the first bytes that are not the next record, and says why;
- * what that means is for {@code LogRecovery} to judge.
+ * Iterates over the records of one segment and validates each: length, checksum, sequence number
+ * and operations. It stops at the first bytes that are not the next valid record and reports why.
+ * The caller decides whether that is the end of the log, a torn tail or corruption. Not
+ * thread-safe.
  *
- * <p>Bytes are copied before they are checksummed: CRC32C over a mapping whose file was truncated
- * kills the JVM, a copy throws an error that can be caught.
+ * <p>Bytes are copied before they are checksummed. CRC32C over the mapping of a truncated file
+ * crashes the JVM, whereas a copy throws an error that can be caught.
  */
 public final class RecordScanner {
 
-    /** A file is seldom used again for a segment that is so much later while it is copied. */
+    /**
+     * How many later segment numbers to try. A file is rarely recycled further ahead while it is
+     * being copied.
+     */
     private static final int LATER_MAX = 1 << 10;
 
-    /** So many numbers are tried in vain, which takes less than a second. */
+    /** Budget of unsuccessfully tried segment numbers, which bounds the search time. */
     private static final long TRIES_MAX = 1 << 26;
 
     private final MemorySegment bytes;
 
-    /** Has a part of a segment in memory, before it is touched in the mapping. */
+    /** Reads part of a segment into the page cache before it is accessed through the mapping. */
     public interface Loader {
         void load(long from, long to);
     }
 
-    /** The whole file, if it may not be in memory. */
+    /** The whole file, if it may not be in the page cache. */
     private final @Nullable SegmentImage image;
 
-    /** Loads what is read next, or null to leave that to the faults. */
+    /** Loads the bytes that are read next; null to rely on page faults. */
     private final @Nullable Loader loader;
 
     private final SegmentHeader header;
@@ -57,36 +61,38 @@ public final class RecordScanner {
     private String stop = "";
     private boolean blank;
 
-    /** Number of another segment that a record was last found to belong to, or 0. */
+    /** The number of the other segment that a record last matched, or 0. */
     private long otherUse;
 
-    /** Number of a later segment that a record was found to belong to, or 0. */
+    /** The number of a later segment that a record matched, or 0. */
     private long laterUse;
 
     private long triesLeft = TRIES_MAX;
 
-    /** From where on the rest of the file is known to be zero, or -1. */
+    /** The offset from which the rest of the file is known to be zero, or -1. */
     private long zerosFrom = -1;
 
-    /** The part that was loaded last. */
+    /** The range that was loaded last. */
     private long loadedFrom;
 
     private long loadedTo;
 
     /**
-     * @param bytes the file, from its start
-     * @param limit where to stop, in bytes; at most the file's length
+     * @param bytes the file's content, from offset 0
+     * @param limit the offset at which to stop; at most the file's length
      */
     public RecordScanner(MemorySegment bytes, SegmentHeader header, long limit) {
         this(bytes, null, null, header, limit);
     }
 
-    /** As above, for a whole file that may not be in memory: loads each part before it is read. */
+    /**
+     * Scans a whole file that may not be in the page cache, loading each part before reading it.
+     */
     public RecordScanner(SegmentImage image, SegmentHeader header) {
         this(image.bytes(), image, image::load, header, image.bytes().byteSize());
     }
 
-    /** As above, without an image. */
+    /** Scans a whole file, calling the loader for each part before reading it. */
     public RecordScanner(MemorySegment bytes, Loader loader, SegmentHeader header) {
         this(bytes, null, loader, header, bytes.byteSize());
     }
@@ -112,7 +118,7 @@ public final class RecordScanner {
     /**
      * Moves to the next record.
      *
-     * @return false where the records end; {@link #stop} says why
+     * @return false at the end of the valid records; {@link #stop} gives the reason
      * @throws IOException if the bytes cannot be read
      */
     public boolean next() throws IOException {
@@ -126,16 +132,16 @@ public final class RecordScanner {
     }
 
     /**
-     * Goes on at another record, which may not be there yet.
+     * Positions the scanner before the record at an offset, which need not be written yet.
      *
-     * @param sequence number of its first operation
+     * @param sequence the sequence number of the record's first operation
      */
     public void moveTo(long record, long sequence) {
         end = record;
         nextSequence = sequence;
     }
 
-    /** Has a part in memory that is read next, if this is for a file that may not be there. */
+    /** Loads a range that is about to be read, if this scanner has a loader. */
     private void load(long from, long to) {
         if (loader != null && (from < loadedFrom || to > loadedTo)) {
             loader.load(from, to);
@@ -188,8 +194,8 @@ public final class RecordScanner {
     }
 
     /**
-     * Looks for whole records at every offset that knew of a durable log position beyond one, and
-     * returns the greatest such position; 0 if there is none.
+     * Searches every offset for witnesses: intact records whose durable position is greater than
+     * {@code beyond}. Returns the greatest such position, or 0 if there is none.
      */
     public long durablePositionAnywhere(long beyond) throws IOException {
         long greatest = 0;
@@ -208,14 +214,14 @@ public final class RecordScanner {
     }
 
     /**
-     * Reads all records of a segment whose end is known.
+     * Validates all records of a segment whose end offset is known.
      *
-     * @param file name of the segment, for the error
-     * @throws LogKVException.Corruption if they stop before that end
+     * @param file the segment's file name, for the exception
+     * @throws LogKVException.Corruption if the valid records end before {@code knownEnd}
      */
     public void readTo(long knownEnd, String file) throws IOException {
         while (next()) {
-            // each is checked completely
+            // next() validates each record
         }
         if (end < knownEnd) {
             throw new LogKVException.Corruption(file, end, stop());
@@ -234,24 +240,26 @@ public final class RecordScanner {
         }
     }
 
-    /** Returns whether a whole record lies somewhere after the place where the records ended. */
+    /**
+     * Returns whether there is an intact record anywhere after the point where the scan stopped.
+     */
     public boolean isFollowed() throws IOException {
         return nextWhole() < limit;
     }
 
     /**
-     * Returns the number of a later segment of which a record was met in the search for those of
-     * this one, or 0. A store never has such a file: it was used again while somebody copied it.
+     * Returns the number of a later segment whose record turned up in a search of this file, or 0.
+     * That never happens in a store: it means that the file was recycled while it was being copied.
      */
     public long laterUse() {
         return laterUse;
     }
 
     /**
-     * Looks for the next whole record after the place where the records ended, at every offset. The
-     * numbers of the operations that are missed are left out.
+     * Skips to the next intact record after the point where the scan stopped, trying every offset.
+     * The sequence numbers of the lost operations are skipped too.
      *
-     * @return whether {@link #next} will find one
+     * @return whether {@link #next} will find a record
      */
     public boolean resume() throws IOException {
         long at = nextWhole();
@@ -279,14 +287,14 @@ public final class RecordScanner {
     }
 
     /**
-     * Returns the first offset from some on whose length and sequence number can be those of a
-     * record, or the limit. Looks at both in one load, and leaves next to nothing for the checksum:
-     * a large torn value would otherwise take time quadratic in its length, and a recycled segment
-     * is searched whenever it is opened.
+     * Returns the first offset at or after {@code from} with a plausible length and sequence delta,
+     * or the limit. It tests both fields with one load and leaves very few candidates to checksum.
+     * Otherwise a large torn value would take quadratic time. Speed also matters because a recycled
+     * segment is searched at every open.
      */
     private long nextPlausible(long from) throws IOException {
-        // Neither a length nor, as each operation takes some bytes, a difference of sequence
-        // numbers has a bit above those of the limit.
+        // A length has no bit above the limit's highest bit. Nor does a sequence delta, since each
+        // operation takes several bytes.
         long inReach = Long.highestOneBit(limit) * 2 - 1;
         long beyond = ~(inReach | inReach << Integer.SIZE);
         long last = limit - RecordFormat.HEADER_BYTES;
@@ -318,10 +326,10 @@ public final class RecordScanner {
     }
 
     /**
-     * Returns whether a whole record of this segment lies at an offset that was not read to. In a
-     * recycled file hundreds of thousands of records lie there that are whole but for the number of
-     * the segment, which only changes their checksum: one of those has the right checksum for this
-     * number too, once in 2^32. So one that has the right checksum for a lower number is not ours.
+     * Returns whether an intact record of this segment starts at an offset found by searching. A
+     * recycled file contains many stale records that are valid except for the segment number in
+     * their checksum. Each of them matches this segment too with probability 2^-32, so a record
+     * that also matches a lower segment number is rejected.
      */
     private boolean isWhole(long at) {
         int length = bytes.get(Layouts.U32, at + RecordFormat.LENGTH);
@@ -332,7 +340,7 @@ public final class RecordScanner {
         if (stored == checksum(at, length)) {
             return !isOfEarlierUse(at, stored);
         }
-        // Two small numbers of a user look like a mark, and an array of them has millions.
+        // Two small integers in user data look like a mark, and an array has millions of them.
         if (SegmentId.isOfLog(header.number()) && length > RecordFormat.HEADER_BYTES) {
             lookForOtherUse(at, stored);
         }
@@ -340,8 +348,9 @@ public final class RecordScanner {
     }
 
     /**
-     * Finds out to which segment a record belongs that is not of this one, as in a recycled file.
-     * Values of users can look like any number of records that belong to none, so this gives up.
+     * Searches for the segment number that matches a foreign record, such as one in a recycled
+     * file. The search is bounded because user values can resemble any number of records that match
+     * no segment.
      */
     private void lookForOtherUse(long at, int stored) {
         if (triesLeft == 0 || (otherUse > 0 && isOf(otherUse, at, stored))) {
@@ -356,7 +365,7 @@ public final class RecordScanner {
         }
         triesLeft = Math.max(0, triesLeft - header.number());
         if (triesLeft == 0) {
-            return; // it may be of one before these: then a later one is not to be blamed
+            return; // it may match an untried earlier segment, so do not blame a later one
         }
         for (long number = header.number() + 1; number <= header.number() + LATER_MAX; number++) {
             if (isOf(number, at, stored)) {
@@ -367,17 +376,17 @@ public final class RecordScanner {
         }
     }
 
-    /** Returns whether the record whose bytes were checksummed last belongs to a segment. */
+    /** Returns whether the most recently checksummed record belongs to the given segment. */
     private boolean isOf(long number, long at, int stored) {
         return RecordEncoder.checksum(
                         crc.getValue(), RecordEncoder.seed(header.storeId(), number), at)
                 == stored;
     }
 
-    /** The checksum of the bytes at the offset was computed last. */
+    /** Requires that the record at the offset is the most recently checksummed one. */
     private boolean isOfEarlierUse(long at, int stored) {
         if (!SegmentId.isOfLog(header.number())) {
-            return false; // made once, and never recycled
+            return false; // value segments are never recycled
         }
         for (long number = header.number() - 1; number > 0; number--) {
             if (isOf(number, at, stored)) {
@@ -430,9 +439,9 @@ public final class RecordScanner {
         return false;
     }
 
-    /** Returns whether only zeros follow the place where the records ended. */
+    /** Returns whether only zeros follow the point where the scan stopped. */
     public boolean isZeroToLimit() throws IOException {
-        if (zerosFrom != end) { // or it was asked before
+        if (zerosFrom != end) { // otherwise the answer is cached
             try {
                 boolean zero =
                         image == null ? Zeros.isZero(bytes, end, limit) : image.isZeroFrom(end);
@@ -457,7 +466,7 @@ public final class RecordScanner {
         return offset + RecordFormat.HEADER_BYTES;
     }
 
-    /** Returns where the current record ends; after the last, where the records end. */
+    /** Returns the end offset of the current record, or of the last one after the scan stopped. */
     public long end() {
         return end;
     }
@@ -487,7 +496,7 @@ public final class RecordScanner {
         return nextSequence;
     }
 
-    /** Returns the greatest log position that a record so far knew to be durable. */
+    /** Returns the greatest durable position stored in the records read so far. */
     public long durablePosition() {
         return durablePosition;
     }
@@ -500,14 +509,14 @@ public final class RecordScanner {
         return lastTimeDelta;
     }
 
-    /** Returns why there is no next record, in words. */
+    /** Returns a description of why the scan stopped. */
     public String stop() {
         return stop;
     }
 
     /**
-     * Returns whether the records ended where nothing was written, and not in the middle of
-     * something.
+     * Returns whether the scan stopped at zeros or the end of the file, rather than at an invalid
+     * record.
      */
     public boolean stoppedAtBlank() {
         return blank;

@@ -6,19 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log as recovery leaves it: ready for the next append, and durable to its end, unless the device
- * has refused that.
+ * The result of log recovery: a log that is durable up to its end and ready for appends, unless the
+ * disk was too full to sync it.
  *
  * @param segments oldest first; the last is the active one
- * @param nextSequence sequence number of the next operation
- * @param endPosition log position of the next record
- * @param operationsPosition log position of the end of the last record with operations
- * @param witnessedPosition greatest log position that a record in the log knew to be durable
- * @param cut the torn tail that was cut off, or null
- * @param refusal why the log could not be made durable: there is no space; or null. Nothing may be
- *     appended then
- * @param obsolete names of files that are not needed: segments before the log's beginning. Whoever
- *     opens the store deletes them once nothing can go wrong any more
+ * @param nextSequence the sequence number of the next operation
+ * @param endPosition the log position of the next record
+ * @param operationsPosition the log position of the end of the last record with operations
+ * @param witnessedPosition the greatest durable position stored in any record
+ * @param cut the torn tail that was truncated, or null
+ * @param refusal the out-of-space error that kept the log from being made durable, or null. If set,
+ *     nothing may be appended
+ * @param obsolete the file names of segments before the anchor. The caller deletes them once the
+ *     open can no longer fail
  */
 public record RecoveredLog(
         List<Segment> segments,
@@ -30,7 +30,7 @@ public record RecoveredLog(
         @Nullable IOException refusal,
         List<String> obsolete) {
 
-    /** Closes all files and mappings, for a store that cannot be opened after all. */
+    /** Closes all files and mappings, when opening the store fails after recovery. */
     public void close() throws IOException {
         for (Segment segment : segments) {
             segment.close();

@@ -16,10 +16,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the log, mapped, with the place where the next record goes.
+ * One memory-mapped log file and its append offset.
  *
- * <p>Appends are for whoever holds the store's write lock. What was appended never changes again,
- * so that readers need no lock once they know that it is there.
+ * <p>Appends require the store's write lock. Appended records are immutable, so readers need no
+ * lock once a record has been published to them.
  */
 public final class Segment {
 
@@ -39,7 +39,7 @@ public final class Segment {
     private final MemorySegment bytes;
     private final Arena arena;
 
-    // Of the header, for every append.
+    // Header values, cached for the append path.
     private final long seed;
     private final long basePosition;
     private final long firstSequence;
@@ -47,35 +47,35 @@ public final class Segment {
 
     private final PrefaultGuard prefaultGuard;
 
-    /** What {@link #prefaultGuard} leaves to the writer. */
+    /** End of the range claimed from {@link #prefaultGuard}. */
     private long takenBytes;
 
-    /** Where the next record goes. Written under the write lock, read by statistics at any time. */
+    /** Offset of the next record. Written under the write lock; statistics read it at any time. */
     private long usedBytes;
 
     private int lastChecksum;
     private long lastTimeDelta;
 
-    /** Whether something is left after the end that could pass for records. */
+    /** Whether a rollback left bytes after the end that could be mistaken for records. */
     private boolean isSpoiled;
 
     /**
-     * What a lone writer writes to, see {@link #writeSynced}. Opened under the write lock after a
-     * force of this segment, and closed when nobody writes here any more. Guarded by this where it
-     * changes.
+     * The output for {@link #writeSynced}. Opened under the write lock after this segment was
+     * synced, and closed when the segment gets no more writes. Assigned only while synchronized on
+     * this.
      */
     private @Nullable SyncedOutput synced;
 
-    /** Whether that was opened, or is not to be had. Guarded by this. */
+    /** Whether opening {@link #synced} has been attempted. Guarded by this. */
     private boolean isSyncedTried;
 
-    /** Whether all of this segment is durable, here or in tables. Guarded by this. */
+    /** Whether all of this segment's data is durable, here or in tables. Guarded by this. */
     private boolean isAllDurable;
 
-    /** How much was there when it was last forced, by this object. Guarded by this. */
+    /** The used bytes at this object's last fsync. Guarded by this. */
     private long forcedBytes;
 
-    /** Why it could not be forced, once. Guarded by this. */
+    /** The first fsync failure. Guarded by this. */
     private @Nullable Throwable forceFailure;
 
     private Segment(
@@ -102,7 +102,7 @@ public final class Segment {
         this.lastTimeDelta = lastTimeDelta;
     }
 
-    /** Starts a blank segment: stores its header, which becomes durable with the first sync. */
+    /** Starts a blank segment by writing its header, which becomes durable with the first fsync. */
     public static Segment start(BlankSegment blank, SegmentHeader header) {
         header.write(blank.bytes());
         MappedReads.settle();
@@ -118,7 +118,7 @@ public final class Segment {
                 0);
     }
 
-    /** Takes over a segment whose records a scanner has read to their end. */
+    /** Creates a segment from an existing file that a scanner has read to its last record. */
     public static Segment resume(
             SegmentHeader header,
             StoreFile file,
@@ -136,7 +136,7 @@ public final class Segment {
                 scanned.lastTimeDelta());
     }
 
-    /** Takes over where a scanner is that has read on since. */
+    /** Advances the end of this segment to the position of a scanner that has read further. */
     public void follow(RecordScanner scanned) {
         lastChecksum = scanned.lastChecksum();
         lastTimeDelta = scanned.lastTimeDelta();
@@ -153,14 +153,14 @@ public final class Segment {
     }
 
     /**
-     * Returns the whole file, mapped. Access after {@link #close} throws {@link
+     * Returns the mapping of the whole file. Access after {@link #close} throws {@link
      * IllegalStateException}.
      */
     public MemorySegment bytes() {
         return bytes;
     }
 
-    /** Returns what owns the mapping. */
+    /** Returns the arena that owns the mapping. */
     public Arena arena() {
         return arena;
     }
@@ -184,19 +184,19 @@ public final class Segment {
         return basePosition + usedBytes;
     }
 
-    /** Returns when the last record was appended, or the segment created if it has none. */
+    /** Returns the time of the last record, or the segment's creation time if it has none. */
     long lastMillis() {
         return createdMillis + lastTimeDelta;
     }
 
-    /** Returns whether a record at the end can say that the log is durable up to a position. */
+    /** Returns whether the next record's durable distance field can represent the position. */
     boolean isInReach(long durablePosition) {
         return endPosition() - durablePosition < RecordFormat.DELTA_MAX;
     }
 
     /**
-     * Returns whether a record fits, its numbers too, and may be written here: see {@link
-     * #takeBack}.
+     * Returns whether a record fits, including its sequence and time deltas. Always false after an
+     * incomplete {@link #takeBack}.
      */
     boolean hasRoom(long recordBytes, long sequence, long nowMillis) {
         return !isSpoiled
@@ -206,16 +206,16 @@ public final class Segment {
     }
 
     /**
-     * Appends the record that the encoder holds and returns where it begins.
+     * Appends the encoder's record and returns its offset.
      *
-     * <p>The time of a record is never before that of the record in front of it, whatever the clock
-     * says.
+     * <p>A record's timestamp is never earlier than its predecessor's, even if the clock goes back.
      *
-     * @param target the mapping, or a buffer that is written to the file later; with room for
-     *     {@link RecordFormat#HEADER_BYTES} zeros more, as far as the segment has it
-     * @param targetOffset where in the target
-     * @param durablePosition log position up to which the log is known durable
-     * @throws InternalError if a page of the mapping cannot be stored to; the segment is as it was
+     * @param target the mapping, or a buffer that is written to the file later. It needs room for a
+     *     terminator of {@link RecordFormat#HEADER_BYTES} zeros after the record, or fewer at the
+     *     end of the segment
+     * @param targetOffset the record's offset in the target
+     * @param durablePosition the log position up to which the log is known to be durable
+     * @throws InternalError if a page of the mapping cannot be written; the segment is unchanged
      */
     long append(
             RecordEncoder record,
@@ -238,7 +238,7 @@ public final class Segment {
         }
         int checksum;
         try {
-            // Before the record: it is never there without the mark that the log ends after it.
+            // The terminator goes first, so that the record never exists without it.
             markEnd(target, targetOffset + length, markBytes);
             checksum =
                     record.copyTo(
@@ -253,7 +253,7 @@ public final class Segment {
                                     : RecordFormat.DURABLE_UNKNOWN);
             MappedReads.settle();
         } catch (InternalError fault) {
-            // A page was written back since its space was taken, and has none again.
+            // A page was written back after claim(), and there is no space to dirty it again.
             if (isMapped) {
                 MappedStores.clear(bytes, offset, offset + length + markBytes);
                 checkCleared(bytes.get(Layouts.U32, offset + RecordFormat.LENGTH));
@@ -262,21 +262,21 @@ public final class Segment {
             throw fault;
         }
         USED_BYTES.setRelease(this, offset + length);
-        lastChecksum = checksum; // with nothing between the two that could fail
+        lastChecksum = checksum; // nothing can fail between these two assignments
         return offset;
     }
 
     /**
-     * Settles what an error has broken off in {@link #append}. A record that is whole counts, for
-     * another process may have read it. Of any other one nothing is left.
+     * Finds the end of the segment after an error has aborted {@link #append}. A complete record is
+     * kept, because another process may have read it. A partial one is discarded.
      *
      * @return the sequence number of the next operation
-     * @throws LogKVException.Corruption if the records end too early
+     * @throws LogKVException.Corruption if the valid records end before the known end
      */
     long settle() throws IOException {
         RecordScanner scanner = new RecordScanner(bytes, header, capacity());
         while (scanner.next()) {
-            // to the end
+            // skip to the end
         }
         if (scanner.end() < usedBytes) {
             throw new LogKVException.Corruption(name(), scanner.end(), scanner.stop());
@@ -287,11 +287,11 @@ public final class Segment {
     }
 
     /**
-     * Has the file system take the space of all pages that a record is about to be stored to. So it
-     * is refused before any of it is there.
+     * Dirties every page that a record will occupy, which makes the file system reserve their
+     * space. A full disk then fails the append before any of the record is written.
      *
-     * @param from where the log ends: a zero is there
-     * @param to end of what will be stored; nothing after {@code from} counts
+     * @param from the end of the log, where the byte is zero
+     * @param to the end of the range to be written; the content after {@code from} is irrelevant
      * @throws InternalError if there is no space
      */
     private static void claim(MemorySegment bytes, long from, long to) {
@@ -305,10 +305,11 @@ public final class Segment {
     }
 
     /**
-     * Has pages ready that the writer will store to, as far as there are any. One thread at a time,
-     * without a lock. If a page refuses, or nobody writes here any more, this does nothing.
+     * Prefaults the pages of a range ahead of the writer, up to the end of the file. Needs no lock,
+     * but only one thread may call it at a time. Does nothing after an I/O error or once the file
+     * is closed.
      *
-     * @return where to go on
+     * @return the offset for the next call
      */
     public long touch(long from, long to) {
         return prefaultGuard.touch(file, bytes, from, to);
@@ -321,30 +322,31 @@ public final class Segment {
     }
 
     /**
-     * Takes back the last records, of which some may be in the file, whole or in part, or none.
-     * Where not all of them can be cleared, for which a full device may have no space either, the
-     * log ends before them all the same, because the first is written last. But nothing more is
-     * written here then: what is left would come after it.
+     * Rolls back the last records, which may be in the file entirely, partly or not at all.
      *
-     * @param end where the record before them ends
-     * @param checksum of that record
-     * @throws IllegalStateException if the first of them cannot be cleared
+     * <p>On a full disk, some of their pages may reject the zeros. The log still ends before these
+     * records, because {@link #write} writes the first page last. The segment then accepts no more
+     * records, since the leftover bytes would follow them.
+     *
+     * @param end the end offset of the last record to keep
+     * @param checksum the checksum of that record
+     * @throws IllegalStateException if the first rolled-back record cannot be cleared
      */
     void takeBack(long end, int checksum) throws IOException {
         long to = usedBytes + endMarkBytes(usedBytes);
         MappedStores.clear(bytes, end, to);
         MemorySegment left = MemorySegment.ofArray(new byte[MappedStores.PAGE_BYTES]);
         for (long at = end; at < to; at += MappedStores.PAGE_BYTES) {
-            // By a call, which needs no space for a page that was never written.
+            // Unlike a page fault, a read call needs no space for a page that was never written.
             long count = file.read(at, left.asSlice(0, Math.min(MappedStores.PAGE_BYTES, to - at)));
             if (at == end) {
                 checkCleared(left.get(Layouts.U32, RecordFormat.LENGTH));
             }
             isSpoiled |= !Zeros.isZero(left, 0, count);
         }
-        file.force(bytes.asSlice(end, to - end)); // a later force covers only what is used
+        file.force(bytes.asSlice(end, to - end)); // later fsyncs cover only the used bytes
         synchronized (this) {
-            forcedBytes = Math.min(forcedBytes, end); // a force beside this may have seen more
+            forcedBytes = Math.min(forcedBytes, end); // a concurrent fsync may have seen more
         }
         lastChecksum = checksum;
         USED_BYTES.setRelease(this, end);
@@ -356,7 +358,7 @@ public final class Segment {
         }
     }
 
-    /** Stores the zeros that no record begins with, over what an earlier use of the file left. */
+    /** Writes the zero terminator over any stale bytes of a recycled file. */
     private static void markEnd(MemorySegment target, long at, int bytes) {
         if (bytes == RecordFormat.HEADER_BYTES) {
             target.set(Layouts.U64, at, 0);
@@ -369,17 +371,16 @@ public final class Segment {
         }
     }
 
-    /** Returns how many bytes after a record say that the log ends there. */
+    /** Returns the length of the zero terminator after a record that ends at the offset. */
     private int endMarkBytes(long end) {
         return (int) Math.min(RecordFormat.HEADER_BYTES, capacity() - end);
     }
 
     /**
-     * Writes records that were appended to a buffer, and the zeros after them. The page that they
-     * begin in comes last: where a device is full half-way, none of them is in the log. Engine
-     * threads only.
+     * Writes staged records and their zero terminator. The first page is written last, so if the
+     * disk fills up midway, none of the records is part of the log. Engine threads only.
      *
-     * @param bytes of the records
+     * @param bytes the total length of the records
      */
     void write(long offset, MemorySegment buffer, long bytes) throws IOException {
         long all = bytes + endMarkBytes(offset + bytes);
@@ -391,9 +392,9 @@ public final class Segment {
     }
 
     /**
-     * Has {@link #writeSynced} be possible from now on, if it is at all, and this was forced since
-     * it was opened. Until then some of it may be on no device, whatever the log says: whoever
-     * wrote it may have died. Engine threads only.
+     * Enables {@link #writeSynced} if the platform supports it and this segment has been synced
+     * since it was opened. Before that fsync, data left by a crashed process may not be on disk,
+     * regardless of the log's durable position. Engine threads only.
      */
     public synchronized void openSynced(Directory directory) throws IOException {
         if (forcedBytes > 0 && !isSyncedTried) {
@@ -403,8 +404,8 @@ public final class Segment {
     }
 
     /**
-     * Returns whether a record at the end can be written with {@link #writeSynced}: it and the
-     * zeros after it are in one page, of which a full device takes all or nothing.
+     * Returns whether the next record can be written with {@link #writeSynced}. The record and its
+     * terminator must be in one page, which a full disk accepts or rejects atomically.
      */
     boolean takesSynced(long recordBytes) {
         long end = usedBytes + recordBytes;
@@ -414,8 +415,8 @@ public final class Segment {
     }
 
     /**
-     * Does what {@link #write} and {@link #force} do, for a segment that was all durable. On any
-     * thread.
+     * Combines {@link #write} and {@link #force}, for a segment whose earlier records are all
+     * durable. May be called on any thread.
      */
     void writeSynced(long offset, MemorySegment buffer, long bytes) throws IOException {
         long all = bytes + endMarkBytes(offset + bytes);
@@ -423,14 +424,15 @@ public final class Segment {
                 .write(offset, buffer.asSlice(0, all).toArray(ValueLayout.JAVA_BYTE));
     }
 
-    /** Keeps no page in the memory of the process until the next access. */
+    /** Removes the segment's pages from the process's resident set until they are next accessed. */
     public void unload() {
         file.unload(bytes);
     }
 
     /**
-     * Makes everything in this segment durable. Engine threads only. Once this has failed it always
-     * does, whichever thread asks: the kernel reports an error once, and forgets the pages.
+     * Fsyncs this segment. After one failure every later call fails too, on any thread, because the
+     * kernel reports a write-back error only once and then treats the pages as clean. Engine
+     * threads only.
      */
     synchronized void force() throws IOException {
         if (forceFailure != null) {
@@ -449,17 +451,16 @@ public final class Segment {
     }
 
     /**
-     * Returns up to where something may have been stored since the last force: the zeros after the
-     * last record too. Before the first force it is all of the file, because whoever had it before
-     * may have died, and what he stored is on no device.
+     * Returns the end of the range that may be dirty, including the zero terminator. The first
+     * fsync covers the whole file, since a crashed process may have left unsynced writes in it.
      */
     private long unforcedEnd(long used) {
         return forcedBytes == 0 ? capacity() : used + endMarkBytes(used);
     }
 
     /**
-     * Forces a segment that is sealed, and closes its file. A force that comes later, or waits for
-     * this one, has nothing left to do. Engine threads only.
+     * Fsyncs a sealed segment and closes its file. Later and waiting calls of {@link #force} do
+     * nothing. Engine threads only.
      */
     synchronized void forceLast() throws IOException {
         force();
@@ -467,9 +468,8 @@ public final class Segment {
     }
 
     /**
-     * Closes the file of a segment of which everything is durable, here or in tables: it will not
-     * be forced any more. Readers can still use the mapping. Waits for a force that is going on.
-     * Engine threads only.
+     * Closes the file of a segment whose data is all durable, here or in tables; it is never synced
+     * again. The mapping stays readable. Waits for an fsync in progress. Engine threads only.
      */
     public synchronized void closeFile() throws IOException {
         isAllDurable = true;
@@ -485,9 +485,9 @@ public final class Segment {
     }
 
     /**
-     * Closes file and mapping.
+     * Closes the file and the mapping.
      *
-     * @throws IllegalStateException if a native call is using the mapping at this moment
+     * @throws IllegalStateException if a native call is using the mapping
      */
     public synchronized void close() throws IOException {
         closeFiles();

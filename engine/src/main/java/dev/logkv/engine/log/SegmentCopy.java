@@ -6,10 +6,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The last segment of a log, to write into another directory up to where the log ends. Engine
+ * Copies the last segment of a log, up to the end of the log, into another directory. Engine
  * threads only.
  *
- * @param bytes of the file, as many as count or more. Those of the header are not read
+ * @param bytes the file's content, at least up to the end of the log. Its header bytes are not read
  */
 public record SegmentCopy(SegmentHeader header, MemorySegment bytes) {
 
@@ -19,10 +19,10 @@ public record SegmentCopy(SegmentHeader header, MemorySegment bytes) {
     }
 
     /**
-     * Writes the segment into a new file, followed by an {@link EndMark}. Returns the length of the
-     * file, which is shorter than that of the original.
+     * Writes the segment to a new file, followed by an {@link EndMark}. Returns the length of the
+     * new file, which omits the original's unused space.
      *
-     * @param end where the log ends, in this segment; all before that is durable
+     * @param end the end of the log in this segment; everything before it is durable
      */
     public long writeTo(StoreFile copy, LogEnd end) throws IOException {
         long used = end.usedBytes();

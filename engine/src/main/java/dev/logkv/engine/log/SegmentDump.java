@@ -12,8 +12,8 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 
 /**
- * Prints a segment in words: its header, its records with their operations, and where and why the
- * records end. Reads what {@link RecordScanner} reads, so what is printed was checked.
+ * Prints a segment as text: its header, its records with their operations, and where and why the
+ * records end. It uses {@link RecordScanner}, so every printed record is validated.
  */
 public final class SegmentDump {
 
@@ -29,7 +29,7 @@ public final class SegmentDump {
      *
      * @throws dev.logkv.LogKVException.Corruption if it has no valid header
      * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote it
-     * @throws IOException if the file cannot be read, or the output not be written
+     * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
         try (Arena arena = Arena.ofConfined()) {

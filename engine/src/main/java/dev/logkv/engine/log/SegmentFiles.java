@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Names of segment files: the number, zero-padded so that a listing sorts, and {@code .log}; or
- * {@code .values} where a flush or a merge has moved values into it.
+ * The names of segment files: the number, zero-padded so that names sort numerically, and a suffix.
+ * The suffix is {@code .log}, or {@code .values} for a value segment written by a flush or
+ * compaction.
  */
 public final class SegmentFiles {
 
@@ -23,20 +24,20 @@ public final class SegmentFiles {
     private SegmentFiles() {}
 
     /**
-     * Returns whether the first segment of a log lacks its name: nothing was written to it yet.
+     * Returns whether the log's first segment has its temporary name, and so has no records yet.
      *
-     * @param names of all files of the directory
+     * @param names the names of all files in the directory
      */
     public static boolean isFirstUnnamed(List<String> names) {
         return names.contains(unfinishedName(LogAnchor.FIRST.number()));
     }
 
-    /** Returns the name of a segment. */
+    /** Returns a segment's file name. */
     public static String name(long id) {
         return NumberedName.of(SegmentId.number(id), SegmentId.isOfLog(id) ? LOG : VALUES);
     }
 
-    /** Name of a segment while it is being prepared. */
+    /** Returns the temporary name that a segment has while it is being prepared. */
     public static String unfinishedName(long number) {
         return NumberedName.of(number, UNFINISHED);
     }
@@ -45,22 +46,20 @@ public final class SegmentFiles {
         return NumberedName.number(name, UNFINISHED).isPresent();
     }
 
-    /** Returns the number in the name of a segment of the log, or nothing for another file. */
+    /** Returns the number in a log segment's file name, or empty for any other file. */
     public static OptionalLong number(String name) {
         return NumberedName.number(name, LOG);
     }
 
     /**
-     * Returns the number in the name of a segment of values, or nothing for another file. See
-     * {@link SegmentId#ofValues}.
+     * Returns the number in a value segment's file name, or empty for any other file. See {@link
+     * SegmentId#ofValues}.
      */
     public static OptionalLong valuesNumber(String name) {
         return NumberedName.number(name, VALUES);
     }
 
-    /**
-     * Returns whether a segment of the log, under any name, has a record that is more than a mark.
-     */
+    /** Returns whether a log segment, under any file name, has a record other than a mark. */
     public static boolean holdsOperations(Directory directory, String name) throws IOException {
         MemorySegment length = MemorySegment.ofArray(new byte[Integer.BYTES]);
         try (StoreFile file = directory.open(name)) {

@@ -10,18 +10,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a segment: where it stands in the log, and the link to its predecessor, so that
- * recovery cannot step over a hole. Byte map: docs/format/log.md.
+ * The header of a segment: its position in the log and a link to its predecessor, which keeps
+ * recovery from skipping a hole. See docs/format/log.md.
  *
  * @param storeId the store that the segment belongs to
- * @param number of this segment; the first is 1
- * @param firstSequence sequence number of its first operation
- * @param basePosition log position of its first byte: the bytes used in all segments before it
- * @param createdMillis wall-clock time that the times of its records are relative to
- * @param capacity length of the file in bytes
- * @param previousNumber number of its predecessor, 0 for none
- * @param previousBytes where the last record of the predecessor ends
- * @param previousChecksum checksum of that record, or of the predecessor's header if it has none
+ * @param number the segment number; the first is 1
+ * @param firstSequence the sequence number of its first operation
+ * @param basePosition the log position of its first byte: the bytes used in all earlier segments
+ * @param createdMillis the wall-clock time that its records' timestamps are relative to
+ * @param capacity the length of the file in bytes
+ * @param previousNumber the number of its predecessor, or 0 for none
+ * @param previousBytes the end offset of the predecessor's last record
+ * @param previousChecksum the checksum of that record, or of the predecessor's header if it has no
+ *     records
  */
 public record SegmentHeader(
         UUID storeId,
@@ -41,8 +42,8 @@ public record SegmentHeader(
     public static final short VERSION = 1;
 
     /**
-     * Begins a file that was a segment before and is prepared to be another one: "LOGKV", then an R
-     * where others have a CR. On disk: never change.
+     * Magic number of a recycled file that has no new header yet: the usual one with R in place of
+     * CR. On disk: never change.
      */
     private static final long RECYCLED_MAGIC = 0x1A0A5256_4B474F4CL;
 
@@ -79,9 +80,9 @@ public record SegmentHeader(
     }
 
     /**
-     * Reads the header at the start of a file's bytes, which may be anything.
+     * Validates and reads the header at the start of a file.
      *
-     * @throws dev.logkv.LogKVException.Corruption if it is not the header of that segment
+     * @throws dev.logkv.LogKVException.Corruption if it is not a valid header of that segment
      * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static SegmentHeader read(MemorySegment bytes, String file, long number) {
@@ -99,8 +100,8 @@ public record SegmentHeader(
     }
 
     /**
-     * Reads the header of a segment, if the file still is that segment of that store. Engine
-     * threads only.
+     * Reads a file's header, or returns null if it is not an intact header of the given segment and
+     * store. Engine threads only.
      */
     public static @Nullable SegmentHeader ifIntact(StoreFile file, UUID storeId, long number)
             throws IOException {
@@ -116,8 +117,8 @@ public record SegmentHeader(
     }
 
     /**
-     * Writes, where the header of a segment was, that the file is another one now and has none yet,
-     * and that no record follows. What lies after it stays: its checksums fit its old number only.
+     * Replaces the header with the marker of a recycled file, followed by a zero terminator. The
+     * stale records after it remain; their checksums match only the old segment number.
      */
     public static void writeRecycled(MemorySegment bytes, long number) {
         bytes.asSlice(0, BYTES + RecordFormat.HEADER_BYTES).fill((byte) 0);
@@ -126,12 +127,15 @@ public record SegmentHeader(
         bytes.set(Layouts.U32, RECYCLED_CHECKSUM, Envelope.checksum(bytes, RECYCLED_CHECKSUM));
     }
 
-    /** Returns whether a file was made to become a segment, and has none of its header yet. */
+    /** Returns whether a file was recycled for the given segment and has no header yet. */
     static boolean isRecycled(MemorySegment bytes, long number) {
         return isRecycled(bytes) && bytes.get(Layouts.U64, RECYCLED_NUMBER) == number;
     }
 
-    /** Returns whether a file, of a header's length at least, was made to become any segment. */
+    /**
+     * Returns whether a file has the recycled marker for any segment. It must be at least as long
+     * as a header.
+     */
     static boolean isRecycled(MemorySegment bytes) {
         return MappedReads.settled(
                 () ->
@@ -140,12 +144,12 @@ public record SegmentHeader(
                                         == Envelope.checksum(bytes, RECYCLED_CHECKSUM));
     }
 
-    /** Returns whether the log begins again here, see {@link LogAnchor#isAfterLoad}. */
+    /** Returns whether the log restarts here, see {@link LogAnchor#isAfterLoad}. */
     public boolean isAfterLoad() {
         return LogAnchor.at(this).isAfterLoad();
     }
 
-    /** Returns this header for a file of another length. */
+    /** Returns a copy of this header with a different capacity. */
     public SegmentHeader withCapacity(long bytes) {
         return new SegmentHeader(
                 storeId,
@@ -159,7 +163,7 @@ public record SegmentHeader(
                 previousChecksum);
     }
 
-    /** Returns this header for operations from another number on. */
+    /** Returns a copy of this header with a different first sequence number. */
     public SegmentHeader withFirstSequence(long sequence) {
         return new SegmentHeader(
                 storeId,
@@ -178,7 +182,7 @@ public record SegmentHeader(
         return bytes.get(Layouts.U32, CHECKSUM);
     }
 
-    /** Returns what the checksums of the records in this segment are mixed with. */
+    /** Returns the seed that is mixed into the checksums of this segment's records. */
     long seed() {
         return RecordEncoder.seed(storeId, number);
     }

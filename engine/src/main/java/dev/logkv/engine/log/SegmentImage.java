@@ -11,31 +11,31 @@ import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 
 /**
- * A segment file as recovery finds it, mapped, before anybody has judged what is in it.
+ * An existing segment file, opened and mapped but not yet validated. It is the input of recovery.
  *
- * @param directory that it is in
- * @param number the number in its name
- * @param file open
- * @param bytes the whole file
+ * @param directory the directory that contains the file
+ * @param number the segment number in the file name
+ * @param file the open file
+ * @param bytes the mapping of the whole file
  * @param arena owns the mapping
  */
 public record SegmentImage(
         Directory directory, long number, StoreFile file, MemorySegment bytes, Arena arena) {
 
-    /** Indexes have 32 bits for an offset. No writer makes half of that. */
+    /** Maximum file size, since memtables use 32-bit offsets. Writers stay below half of it. */
     public static final long BYTES_MAX = 1L << 32;
 
-    /** So much is loaded at a time, in bytes; a power of two. */
+    /** Bytes loaded into the page cache at a time; a power of two. */
     public static final int PIECE_BYTES = 256 << 10;
 
     /** The page with the header. */
     private static final int HEAD_BYTES = 4 << 10;
 
     /**
-     * Opens a segment.
+     * Opens and maps a segment file.
      *
-     * @param writable whether it may be mended
-     * @throws LogKVException.Corruption if the file is longer than any segment
+     * @param writable whether recovery may repair it
+     * @throws LogKVException.Corruption if the file is longer than {@link #BYTES_MAX}
      */
     public static SegmentImage open(Directory directory, long number, boolean writable)
             throws IOException {
@@ -49,7 +49,8 @@ public record SegmentImage(
                         BYTES_MAX,
                         String.format(Locale.ROOT, "a segment cannot have %,d bytes", size));
             }
-            file.read(0, MemorySegment.ofArray(new byte[HEAD_BYTES])); // or a fault reads megabytes
+            file.read(
+                    0, MemorySegment.ofArray(new byte[HEAD_BYTES])); // a fault would read megabytes
             return new SegmentImage(
                     directory, number, file, file.map(size, writable, arena), arena);
         } catch (Throwable failure) {
@@ -60,9 +61,9 @@ public record SegmentImage(
     }
 
     /**
-     * Has the pieces in memory that a part lies in, by calls: a page fault on a slow device would
-     * hold up every thread of the JVM. To be called right before the part is touched, because what
-     * was loaded long ago may have been thrown out.
+     * Loads the chunks that overlap a range with read calls, because a page fault on a slow disk
+     * can stall every thread of the JVM. Call this right before the access, since pages loaded
+     * earlier may have been evicted.
      */
     void load(long from, long to) {
         for (long at = from & -PIECE_BYTES; at < to; at = pieceEnd(at)) {
@@ -70,12 +71,12 @@ public record SegmentImage(
         }
     }
 
-    /** Returns where the piece ends that an offset lies in. */
+    /** Returns the end of the chunk that contains an offset. */
     long pieceEnd(long offset) {
         return pieceEnd(offset, bytes.byteSize());
     }
 
-    /** Returns the same for a file of some length. */
+    /** Returns the end of the chunk that contains an offset, in a file of the given length. */
     public static long pieceEnd(long offset, long fileBytes) {
         return Math.min((offset & -PIECE_BYTES) + PIECE_BYTES, fileBytes);
     }
@@ -98,14 +99,15 @@ public record SegmentImage(
         return SegmentFiles.name(number);
     }
 
-    /** Returns whether it was prepared, and has no header since as far as the device knows. */
+    /** Returns whether the file was prepared but has no header: it is recycled or all zeros. */
     public boolean isBlank() throws IOException {
         return isRecycled() || isZero();
     }
 
     /**
-     * Returns whether it was another segment before, and no header was ever made durable since.
-     * Records without one can be in it: pages of the first use that power was lost in.
+     * Returns whether the file was recycled for this segment and its new header never became
+     * durable. It may still contain new records, if a power failure lost the first page but not
+     * later ones.
      */
     public boolean isRecycled() throws IOException {
         try {
@@ -116,7 +118,7 @@ public record SegmentImage(
         }
     }
 
-    /** As above, under its new name or still under the old one. */
+    /** Like {@link #isRecycled}, but also true if the file still has its old name. */
     public boolean wasToBeRecycled() throws IOException {
         try {
             return bytes.byteSize() >= SegmentHeader.BYTES && SegmentHeader.isRecycled(bytes);
@@ -138,7 +140,7 @@ public record SegmentImage(
     /**
      * Reads the header.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if it is corrupt
      */
     public SegmentHeader header() throws IOException {
         try {
@@ -148,7 +150,7 @@ public record SegmentImage(
         }
     }
 
-    /** Returns whether the header is whole, though it may be another file's. */
+    /** Returns whether the header is intact. It may still belong to another segment or store. */
     public boolean hasIntactHeader() throws IOException {
         try {
             return Envelope.isIntact(bytes);
@@ -157,7 +159,7 @@ public record SegmentImage(
         }
     }
 
-    /** Fills the file with zeros from an offset on, and forces it. */
+    /** Zeros the file from an offset to its end, and fsyncs it. */
     public void zeroFrom(long offset) throws IOException {
         try {
             for (long at = offset; at < bytes.byteSize(); at = pieceEnd(at)) {
@@ -166,15 +168,15 @@ public record SegmentImage(
             }
             MappedReads.settle();
         } catch (InternalError e) {
-            MappedStores.tryPages(file, offset, bytes.byteSize()); // which says why
+            MappedStores.tryPages(file, offset, bytes.byteSize()); // throws with the reason
             throw new IOException("cannot write to " + name() + " at offset " + offset, e);
         }
         file.force(bytes.asSlice(offset));
     }
 
     /**
-     * Makes this an empty segment. The zeros are durable before the header is there: with it, old
-     * records after it would be taken for the log.
+     * Reinitializes the file as an empty segment. The zeros are made durable before the header is
+     * written; otherwise old records after the header could be replayed.
      */
     public void startAgain(SegmentHeader header) throws IOException {
         zeroFrom(0);
@@ -187,12 +189,12 @@ public record SegmentImage(
         file.force(bytes.asSlice(0, SegmentHeader.BYTES));
     }
 
-    /** Writes bytes once more that are there already. */
+    /** Rewrites a range with its current content, so that its pages are dirty again. */
     public void writeAgain(long offset, MemorySegment buffer) throws IOException {
         load(offset, offset + buffer.byteSize());
         try {
             buffer.copyFrom(bytes.asSlice(offset, buffer.byteSize()));
-            MappedReads.settle(); // or what was not read would be written
+            MappedReads.settle(); // never write bytes from a failed read
         } catch (InternalError e) {
             throw new IOException("cannot read " + name() + " at offset " + offset, e);
         }
@@ -200,10 +202,10 @@ public record SegmentImage(
     }
 
     /**
-     * Says that the file was shortened or lengthened: its length was durable before its first use,
-     * so no crash explains another one.
+     * Returns the exception for a file of the wrong length. The length is durable before a
+     * segment's first use, so a crash cannot explain it.
      *
-     * @param expected the length that it should have, at least
+     * @param expected the expected length, or the minimum length
      */
     public LogKVException.Corruption lengthIsWrong(long expected) {
         return new LogKVException.Corruption(

@@ -1,52 +1,53 @@
 package dev.logkv.engine.log;
 
 /**
- * Decides how long the next segment of the log is. A store begins with a small one, so that one
- * with few entries takes little space and is opened by reading little. Whoever fills his segments
- * gets longer ones, up to {@link dev.logkv.Options#segmentBytes}, since each costs some forces. On
- * a small device all of them stay a small part of it: what is written on takes a segment at a time,
- * and so does what the next flush needs.
+ * Chooses the size of the next log segment.
+ *
+ * <p>The first segment is small, so a small store uses little space and opens quickly. Later ones
+ * grow up to {@link dev.logkv.Options#segmentBytes}, because each segment costs several fsyncs. On
+ * a small disk a segment is limited to a small fraction of the space, since both new writes and the
+ * next flush need a segment's worth at a time.
  */
 public final class SegmentSizes {
 
-    /** The first one. */
+    /** Size of the first segment. */
     private static final long FIRST_BYTES = 256 << 10;
 
-    /** The second one; from then on each is twice as long as the one before. */
+    /** Size of the second segment; each later one is twice as large as its predecessor. */
     private static final long SECOND_BYTES = 1 << 20;
 
-    /** No device is so small that they are shorter, unless the options say so. */
+    /** Minimum size on any disk, unless the options ask for less. */
     private static final long LEAST_BYTES = 16 << 10;
 
-    /** Which part of all that the store may take one segment is at most. */
+    /** A segment takes at most 1/64 of the space available to the store. */
     private static final int PART_OF_ROOM = 64;
 
     private SegmentSizes() {}
 
     /**
-     * Returns the length of the first segment.
+     * Returns the size of the first segment.
      *
-     * @param bytesMax the longest that is wanted
-     * @param roomBytes what the store has on the device, and what is free there
+     * @param bytesMax the configured maximum
+     * @param roomBytes the store's size on disk plus the free space
      */
     public static long first(long bytesMax, long roomBytes) {
         return fitting(FIRST_BYTES, bytesMax, roomBytes);
     }
 
-    /** Returns the length of the segment that follows one which is full, or will be. */
+    /** Returns the size of the segment that follows a full or nearly full one. */
     public static long after(long previousBytes, long bytesMax, long roomBytes) {
         long longer = previousBytes < SECOND_BYTES ? SECOND_BYTES : 2 * previousBytes;
         return fitting(longer, bytesMax, roomBytes);
     }
 
-    /** Returns the length, or the next shorter one that is not too long for the room. */
+    /** Returns the given size, reduced to fit the maximum and the available space. */
     public static long fitting(long bytes, long bytesMax, long roomBytes) {
-        // Steps of two, so that a file mostly has the right length to be recycled.
+        // A power of two, so that a file usually has the right size for recycling.
         long part = Long.highestOneBit(Math.max(roomBytes / PART_OF_ROOM, LEAST_BYTES));
         return Math.min(Math.min(bytes, part), bytesMax);
     }
 
-    /** Returns the length of a segment for deletions on a device that is full for all else. */
+    /** Returns the size of a segment for deletions on a disk that is too full for other writes. */
     public static long least(long bytesMax) {
         return Math.min(LEAST_BYTES, bytesMax);
     }

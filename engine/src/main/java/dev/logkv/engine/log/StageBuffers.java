@@ -6,16 +6,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where records wait that go to the file together. A log has such a buffer only while something is
- * staged, and then gives it to the next one: so the logs that nobody writes to need none. May be
- * used by many threads.
+ * A JVM-wide pool of staging buffers, which collect the records of a group commit. A log holds a
+ * buffer only while it has staged records, so idle stores need none. Thread-safe.
  */
 final class StageBuffers {
 
-    /** How much can be staged, in bytes; the zeros after the last record come on top. */
+    /** Capacity for records in bytes, excluding the zero terminator after the last one. */
     static final int BYTES = 1 << 20;
 
-    /** More of them than devices can serve at once are not kept. */
+    /** Pool size; more buffers than disks can serve at once are not worth keeping. */
     private static final int SPARE_MAX = 4;
 
     private static final AtomicReferenceArray<@Nullable MemorySegment> SPARE =
@@ -23,7 +22,7 @@ final class StageBuffers {
 
     private StageBuffers() {}
 
-    /** Returns a buffer with any content, or null if there is no memory for one. */
+    /** Returns a buffer with arbitrary content, or null if there is no memory for one. */
     static @Nullable MemorySegment take() {
         for (int i = 0; i < SPARE_MAX; i++) {
             MemorySegment spare = SPARE.getAndSet(i, null);
@@ -38,7 +37,7 @@ final class StageBuffers {
         }
     }
 
-    /** Takes a buffer back. */
+    /** Returns a buffer to the pool. */
     static void give(MemorySegment buffer) {
         for (int i = 0; i < SPARE_MAX; i++) {
             if (SPARE.compareAndSet(i, null, buffer)) {

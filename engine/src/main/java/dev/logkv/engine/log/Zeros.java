@@ -5,13 +5,13 @@ import dev.logkv.engine.codec.MappedReads;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
-/** Tells bytes that nothing was written to. */
+/** Tests whether a range of a mapping is all zeros. */
 final class Zeros {
 
     /**
-     * Copied out and compared in such pieces, in bytes: to compare in the mapping would end the JVM
-     * where the device cannot read a page. After some hundred pieces the JVM has compiled the
-     * comparison; a few long ones would be interpreted to the end.
+     * Chunk size in bytes. Chunks are copied out first, because comparing in the mapping crashes
+     * the JVM if a page is unreadable. They are small so that the JIT compiles the comparison after
+     * a few hundred calls; a few long chunks would run entirely in the interpreter.
      */
     private static final int PIECE_BYTES = 1 << 10;
 

@@ -11,17 +11,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Gives the log files of its own where they have second names, as after {@code cp -al}: recovery
- * mends them and writers append to them, and another store would change with them.
+ * Replaces hard-linked log segments, as left by {@code cp -al}, with private copies. Recovery and
+ * appends modify segments in place, which would also change the other store.
  *
- * <p>The copy is durable before it takes the name, and has it before anybody writes. A crash in
- * between leaves one or the other, with the same bytes, and is mended by the next open. Tables,
- * segments of values and manifests need nothing of this: they are never written to again by whoever
- * finds them.
+ * <p>A copy is fsynced before it is renamed, and the rename is durable before any write. A crash in
+ * between leaves either file, with the same bytes, and the next open finishes the job. Tables,
+ * value segments and manifests need no copy, because a store never writes to those that it finds at
+ * open.
  *
- * <p>Another process may append to the files while they are copied. So the newest segment is copied
- * first, and each from its end to its beginning: a record is in the copy only if all records before
- * it are, and the copy is a state that the log had, or a torn one that recovery cuts.
+ * <p>Another process may append to the files during the copy. So the newest segment is copied
+ * first, and each file from its end to its start. A record is then in the copy only if all earlier
+ * records are. The result is an earlier state of the log, possibly with a torn tail that recovery
+ * truncates.
  */
 final class LinkedSegments {
 
@@ -34,10 +35,10 @@ final class LinkedSegments {
     }
 
     /**
-     * Replaces segments by copies of them where they have other names.
+     * Replaces each segment that has more than one hard link with a copy.
      *
-     * @param numbers of all segments of the log, the oldest first
-     * @throws LogKVException.OutOfSpace if there is no room for a copy; that segment is as it was
+     * @param numbers all segment numbers of the log, oldest first
+     * @throws LogKVException.OutOfSpace if there is no room for a copy; that segment is unchanged
      */
     void separate(List<Long> numbers) throws IOException {
         for (long number : numbers.reversed()) {
@@ -90,8 +91,8 @@ final class LinkedSegments {
     }
 
     /**
-     * Returns a piece as it was at one moment: read until it stays the same. One read alone may
-     * find the end newer than the beginning. Whoever appends leaves the piece behind soon.
+     * Reads a chunk repeatedly until two reads agree. A single read that races with appends may see
+     * a newer end than start. An appender soon moves past the chunk, which ends the loop.
      */
     private static byte[] read(StoreFile linked, long from, int bytes) throws IOException {
         byte[] piece = new byte[bytes];

@@ -14,40 +14,40 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a whole log and decides where it ends. Changes nothing on disk.
+ * Scans the entire log, finds its end, and distinguishes a torn tail from corruption. Modifies
+ * nothing on disk.
  *
- * <p>The log ends where nothing was written yet, or at the first bytes that are not what a correct
- * writer leaves. In the second case two explanations must never be confused:
+ * <p>The log ends at unwritten space or at the first invalid bytes. Invalid bytes have two possible
+ * causes, which must never be confused:
  *
  * <ul>
- *   <li>A <em>torn tail</em>: the machine stopped before these bytes were durable. Any page may be
- *       missing, also one before pages that were written. Cut there; what lies after it was never
- *       promised.
- *   <li><em>Corruption</em>: the bytes were durable and have changed since. Refuse.
+ *   <li>A <em>torn tail</em>: the machine crashed before the bytes were durable. Any page may be
+ *       missing, even one before pages that were written. The log is truncated there; nothing after
+ *       that point was acknowledged as durable.
+ *   <li><em>Corruption</em>: the bytes were durable and have changed since. The open fails.
  * </ul>
  *
- * The witness is the log itself. Each record says up to which position the log was known to be
- * durable when it was appended, so a record anywhere after the damage that knew of a later position
- * convicts the device. All of them are asked: those before the damage, those after it in the same
- * segment, found again by trying every offset, and those in all later segments. Without such a
- * witness nobody was ever promised that the damaged bytes are durable, with one exception that no
- * record can help: the last group of synced writes of all, when nothing was appended after it.
+ * <p>Each record stores the position up to which the log was known to be durable when the record
+ * was appended. An intact record whose durable position is beyond the invalid bytes is a
+ * <em>witness</em> and proves corruption. All records are consulted: those before the invalid
+ * bytes, those after them in the same segment (found by trying every offset), and those in all
+ * later segments. Without a witness the bytes were never acknowledged as durable. The one exception
+ * cannot be detected: the very last group of synced writes, if nothing was appended after it.
  *
- * <p>Where the log begins is not for the log to say: that is the {@link LogAnchor}. The first
- * segment must be there, because its name was durable before its first use, and its header, if it
- * is whole, must say what the anchor says. The header itself may never have reached the device,
- * though the anchor did: a segment is in use before it is forced, and what lies before it may be in
- * tables by then. So a first header that is not whole is damage like any other, at the position
- * where the segment begins, and the same witnesses are asked. If there is none, the segment has to
- * be started again. Only the first segment of a store had its header before its name, and no crash
- * explains another one there.
+ * <p>The {@link LogAnchor} defines where the log starts. The first segment must exist, because its
+ * name was durable before its first use. If its header is intact, it must match the anchor. But the
+ * anchor can be durable while that header is not, because a segment is used before it is fsynced
+ * and its predecessors may be flushed by then. So an invalid first header is treated like any
+ * invalid bytes at the segment's base position. Without a witness, the segment has to be
+ * reinitialized. The exception is a store's very first segment: its header is durable before its
+ * name, so an invalid header there is always corruption.
  */
 public final class LogInspection {
 
-    /** Where the log ends, if that is not at a place where nothing was written yet. */
+    /** The first invalid bytes in the log: a torn tail or corruption. */
     record Damage(SegmentImage image, long offset, long position, String reason) {}
 
-    /** A segment that was read, and the scanner that stands at its end. */
+    /** A scanned segment, with its scanner positioned after the last valid record. */
     record Scanned(SegmentImage image, SegmentHeader header, RecordScanner scanner) {
         long endPosition() {
             return header.basePosition() + scanner.end();
@@ -73,9 +73,8 @@ public final class LogInspection {
     /**
      * Reads the segments and finds the end of the log.
      *
-     * @param images all segments that there are from the anchor's on, oldest first, at least one
-     * @throws LogKVException.Corruption if bytes that were durable are damaged, or a file is
-     *     missing
+     * @param images all existing segments from the anchor on, oldest first; at least one
+     * @throws LogKVException.Corruption if durable bytes are corrupt or a file is missing
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one of the files
      */
     public static LogInspection of(
@@ -97,7 +96,7 @@ public final class LogInspection {
         }
     }
 
-    /** Says that there is no segment at all where the log of a used store begins. */
+    /** Returns the exception for a used store that has no segment at its anchor. */
     public static LogKVException.Corruption beginningIsMissing(LogAnchor anchor) {
         return new LogKVException.Corruption(
                 SegmentFiles.name(anchor.number()),
@@ -132,8 +131,8 @@ public final class LogInspection {
     }
 
     /**
-     * Returns whether a segment that says that it was recycled, and not used since, was: the pages
-     * of a use can be there without the first one.
+     * Returns whether a file that still has the recycled marker contains new records. Later pages
+     * can reach the disk without the first one.
      */
     private boolean holdsRecords(SegmentImage image) throws IOException {
         if (!image.isRecycled()) {
@@ -164,9 +163,9 @@ public final class LogInspection {
     }
 
     /**
-     * Returns the header of a segment, or null if it is not whole, as a torn write leaves it.
+     * Returns a segment's header, or null if it is not intact, which a torn write can cause.
      *
-     * @throws LogKVException.Corruption if no crash explains what is there
+     * @throws LogKVException.Corruption if a crash cannot explain the header or the file's length
      */
     private @Nullable SegmentHeader headerOf(SegmentImage image) throws IOException {
         if (image.bytes().byteSize() < SegmentHeader.BYTES) {
@@ -188,12 +187,12 @@ public final class LogInspection {
 
     private void headerIsDamaged(SegmentImage image) throws IOException {
         if (anchor.equals(LogAnchor.FIRST) && scanned.isEmpty()) {
-            // The header of the first segment was durable before the store was first opened.
+            // The first segment's header was durable before the store was first opened.
             SegmentHeader unexpected = image.header();
             throw new IllegalStateException("a header that is not whole was read: " + unexpected);
         }
         if (!scanned.isEmpty()) {
-            // Damage to this one must not hide damage to the one before, and the witnesses of that.
+            // A bad header must not hide invalid bytes in the previous segment, or their witnesses.
             checkEnd(scanned.getLast());
         }
         if (damage == null) {
@@ -208,7 +207,7 @@ public final class LogInspection {
         }
     }
 
-    /** Holds the first header against where the log has to begin. */
+    /** Checks the first header against the anchor. */
     private void checkBeginning(SegmentHeader header) {
         LogAnchor found = LogAnchor.at(header);
         if (!found.equals(anchor)) {
@@ -219,7 +218,7 @@ public final class LogInspection {
         }
     }
 
-    /** Holds the link in a header against what its predecessor was found to be. */
+    /** Checks a header's predecessor link against the actual end of the predecessor. */
     private boolean continues(SegmentHeader header, Scanned previous) {
         RecordScanner end = previous.scanner();
         if (header.previousNumber() == previous.header().number()
@@ -244,8 +243,9 @@ public final class LogInspection {
     }
 
     /**
-     * After the last record of all must be zeros, and no record that could ever fit after a new
-     * one. Anything else may lie there: the file may have been another segment before.
+     * Checks that the log's last record is followed by the zero terminator, and by no record that
+     * could become valid after new appends. Other bytes are allowed, since the file may be
+     * recycled.
      */
     private void checkEnd(Scanned last) throws IOException {
         RecordScanner scanner = last.scanner();
@@ -256,7 +256,7 @@ public final class LogInspection {
         }
     }
 
-    /** Returns whether a record lies somewhere after the end of those that were read. */
+    /** Returns whether there is an intact record anywhere after the scanned ones. */
     private static boolean isFollowed(Scanned last) throws IOException {
         RecordScanner scanner = last.scanner();
         boolean isFollowed = !scanner.isZeroToLimit() && scanner.isFollowed();
@@ -276,10 +276,10 @@ public final class LogInspection {
         return new Damage(segment.image(), segment.scanner().end(), segment.endPosition(), reason);
     }
 
-    /** Asks every witness whether the damaged bytes were durable. */
+    /** Searches for a witness, and throws if the invalid bytes were durable. */
     private void judge(Damage damage) throws IOException {
         if (!scanned.isEmpty()) {
-            isFollowed(scanned.getLast()); // or throws: it was no crash that has torn it
+            isFollowed(scanned.getLast()); // throws for a file recycled during a copy
         }
         long witnessed = durablePosition;
         for (SegmentImage image : images) {
@@ -301,7 +301,7 @@ public final class LogInspection {
     private long witness(SegmentImage image, Damage damage) throws IOException {
         SegmentHeader header = headerOf(image);
         if (header == null) {
-            // Its place in the log is not known, but it is not before the damage.
+            // The segment's base position is unknown, but it is not before the invalid bytes.
             header = assumedHeader(image, damage.position());
         }
         RecordScanner scanner = new RecordScanner(image, header);
@@ -314,26 +314,26 @@ public final class LogInspection {
     }
 
     /**
-     * Returns the segments up to the end of the log, oldest first; none if the first has to be
-     * started again.
+     * Returns the segments up to the end of the log, oldest first. Empty if the first segment has
+     * to be reinitialized.
      */
     List<Scanned> segments() {
         return scanned;
     }
 
-    /** Returns the segment that was prepared and not used yet, if there is one. */
+    /** Returns the prepared but unused segment after the log, or null. */
     @Nullable SegmentImage blank() {
         return blank;
     }
 
-    /** Returns where the log has to be cut, if it has to be. */
+    /** Returns where the log has to be truncated, or null if it has no torn tail. */
     @Nullable Damage damage() {
         return damage;
     }
 
     /**
-     * Returns what is lost where the log has to be cut, or null if nothing is that was ever seen on
-     * a device.
+     * Returns the event that reports the torn tail, or null if there is none or all segments are
+     * blank.
      */
     public Event.@Nullable TailCut cut() throws IOException {
         if (damage == null) {
@@ -347,7 +347,7 @@ public final class LogInspection {
         return null;
     }
 
-    /** Returns the log position up to which the records say that the log is durable. */
+    /** Returns the greatest durable position stored in the scanned records. */
     long durablePosition() {
         return durablePosition;
     }

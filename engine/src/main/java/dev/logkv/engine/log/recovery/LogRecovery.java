@@ -17,12 +17,12 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Opens the log of a store: finds its segments, has them {@linkplain LogInspection inspected}, and
- * {@linkplain TornTailRepair mended} where a crash has torn them. May itself stop at any point and
+ * Recovers the log when a store opens: lists the segments, {@linkplain LogInspection scans} them
+ * and {@linkplain TornTailRepair truncates} a torn tail. Recovery can itself crash at any point and
  * be run again.
  *
- * <p>Segments before the {@link LogAnchor} are not looked at: whatever is in them is in tables. A
- * segment that another directory has too is replaced by a copy first, see {@link LinkedSegments}.
+ * <p>Segments before the {@link LogAnchor} are flushed and are not read. Hard-linked segments are
+ * first replaced with copies, see {@link LinkedSegments}.
  */
 public final class LogRecovery {
 
@@ -37,14 +37,15 @@ public final class LogRecovery {
     }
 
     /**
-     * Recovers the log, or starts that of a new store.
+     * Recovers the log, or creates the log of a new store.
      *
-     * @param storeId id of the store, which all segments must have
-     * @param anchor where the log begins; {@link LogAnchor#FIRST} without any segment is a new
+     * @param storeId the store id, which every segment must have
+     * @param anchor the start of the log; {@link LogAnchor#FIRST} without any segment means a new
      *     store
-     * @param segmentBytes capacity of new segments
-     * @throws LogKVException.Corruption if bytes that were durable are damaged; nothing was changed
-     * @throws LogKVException.UnsupportedFormat if a newer release wrote it; nothing was changed
+     * @param segmentBytes the capacity of new segments
+     * @throws LogKVException.Corruption if durable bytes are corrupt; nothing was changed
+     * @throws LogKVException.UnsupportedFormat if a newer release wrote the log; nothing was
+     *     changed
      */
     public RecoveredLog recover(UUID storeId, LogAnchor anchor, long segmentBytes, long nowMillis)
             throws IOException {

@@ -15,20 +15,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes every whole record of a log, before damage and after it. Each record is checked by itself,
- * with its place in its segment, so none is taken for what it is not; and as it is a whole batch,
- * no batch comes in part. What is not a record is searched for the next one at every offset.
+ * Reads every intact record of a corrupt log, for verification and repair. After invalid bytes it
+ * searches every offset for the next record. A record's checksum includes its segment and offset,
+ * which rules out false matches. A record is a complete batch, so no batch is salvaged in part.
  *
- * <p>The operations of a segment have numbers without gaps, so the next record tells how many are
- * missing. A sink sees a new segment after each gap, which begins with the number of its first
- * operation.
+ * <p>Sequence numbers are contiguous within a segment, so the next intact record shows how many
+ * operations are lost. After each gap the sink sees a new segment that starts at that record's
+ * sequence number.
  *
- * <p>What a crash can have left is told apart from damage as {@link LogInspection} does it: no
- * record knew that the log was durable up to there.
+ * <p>As in {@link LogInspection}, a gap counts as a torn tail, not as corruption, if no record
+ * witnesses that it was durable.
  */
 public final class LogSalvage {
 
-    /** The position of what no crash explains: before all that can be known to be durable. */
+    /** The position for a loss that a crash cannot explain; below every durable position. */
     private static final long NEVER_TORN = -1;
 
     private final List<SegmentImage> images;
@@ -38,31 +38,31 @@ public final class LogSalvage {
     private final Consumer<Loss> torn;
     private final List<Missing> found = new ArrayList<>();
 
-    /** Number of the operation that comes next, and whether anything tells so. */
+    /** The expected next sequence number, and whether it is known. */
     private long nextSequence;
 
     private boolean nextIsKnown;
 
-    /** Log position where the next segment begins, as far as anything tells. */
+    /** Best estimate of the next segment's base position. */
     private long nextPosition;
 
-    /** The greatest log position that a record knew to be durable. */
+    /** The greatest durable position stored in any record so far. */
     private long durablePosition;
 
-    /** Where the records of the last segment end, should the next one miss some before it. */
+    /** The end of the previous segment's records, to report if operations are missing after it. */
     private @Nullable Place end;
 
-    /** What is missing before the next operation; how much, shows when that was found. */
+    /** A loss whose size is unknown until the next intact operation is found. */
     private @Nullable Place pending;
 
     /**
-     * A place where something is wrong.
+     * The location and description of a problem.
      *
-     * @param position where that is in the log, or {@link #NEVER_TORN}
+     * @param position its log position, or {@link #NEVER_TORN}
      */
     private record Place(String file, long offset, String problem, long position) {}
 
-    /** Something that is missing from a place on. */
+    /** A loss: where it starts and how many operations it covers. */
     private record Missing(Place place, long operations) {
 
         Loss toLoss() {
@@ -71,9 +71,9 @@ public final class LogSalvage {
     }
 
     /**
-     * @param images oldest first
-     * @param losses takes what is damaged
-     * @param torn takes what a crash may have left, and nobody was promised
+     * @param images the segments, oldest first
+     * @param losses receives the losses due to corruption
+     * @param torn receives the losses that a crash can explain, which were not known to be durable
      */
     public LogSalvage(
             List<SegmentImage> images,
@@ -120,7 +120,9 @@ public final class LogSalvage {
         }
     }
 
-    /** One loss for all of a row: the name of a file may say that it is the millionth. */
+    /**
+     * Reports consecutive missing files as one loss, since a stray file name can imply millions.
+     */
     private void missing(long first, long last) {
         lost(
                 SegmentFiles.name(first),
@@ -146,7 +148,10 @@ public final class LogSalvage {
         }
     }
 
-    /** Returns the header, or one that takes its place, or null if this is no segment of ours. */
+    /**
+     * Returns the header, a substitute for a corrupt one, or null if the file is not a used segment
+     * of this store.
+     */
     private @Nullable SegmentHeader headerOf(SegmentImage image) throws IOException {
         long bytes = image.bytes().byteSize();
         if (bytes < SegmentHeader.BYTES) {
@@ -168,7 +173,8 @@ public final class LogSalvage {
             if (isUnused(image, assumed)) {
                 return null;
             }
-            boolean isFirst = image.number() == LogAnchor.FIRST.number(); // had it before its name
+            boolean isFirst =
+                    image.number() == LogAnchor.FIRST.number(); // synced before its rename
             lost(
                     image.name(),
                     0,
@@ -186,15 +192,15 @@ public final class LogSalvage {
     }
 
     /**
-     * Returns whether a file was recycled and holds nothing of its new use; or was to be, and has
-     * its old name: what it holds is in tables then.
+     * Returns whether a file has the recycled marker and no new records. If it still has its old
+     * name, its records are already in tables.
      */
     private static boolean isUnused(SegmentImage image, SegmentHeader assumed) throws IOException {
         return image.wasToBeRecycled()
                 && (!image.isRecycled() || !new RecordScanner(image, assumed).isFollowed());
     }
 
-    /** What came after the end of a file that was shortened is missing. */
+    /** Reports a file whose length differs from its header; a truncated one has lost its tail. */
     private void checkLength(SegmentImage image, SegmentHeader header) {
         if (header.capacity() != image.bytes().byteSize()) {
             LogKVException.Corruption other = image.lengthIsWrong(header.capacity());
@@ -234,7 +240,7 @@ public final class LogSalvage {
         }
     }
 
-    /** Remembers that something is missing; of neighbours in one file, the first. */
+    /** Records a loss. Adjacent losses in one file are reported as the first of them. */
     private void lost(String file, long offset, String problem, long position) {
         if (pending != null && !pending.file().equals(file)) {
             settle("", Loss.UNKNOWN);
@@ -247,10 +253,10 @@ public final class LogSalvage {
     }
 
     /**
-     * Finds out how much is missing before an operation.
+     * Computes how many operations are missing before the given one, and records the loss.
      *
-     * @param file the segment that the operation is in
-     * @param sequence number of the operation, or {@link Loss#UNKNOWN}
+     * @param file the segment that contains the operation
+     * @param sequence the operation's sequence number, or {@link Loss#UNKNOWN}
      */
     private void settle(String file, long sequence) {
         boolean isCounted = nextIsKnown && sequence != Loss.UNKNOWN;

@@ -4,16 +4,19 @@ import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentHeader;
 import java.lang.foreign.MemorySegment;
 
-/** Receives what the log holds while it is read, in order, to build the indexes over it. */
+/**
+ * Receives the log's segments and records in order during replay, for example to rebuild the
+ * memtables.
+ */
 public interface LogSink {
 
     /**
-     * A segment begins; all of its records follow.
+     * Called at the start of a segment, before its records.
      *
-     * @param bytes the whole segment, mapped
+     * @param bytes the mapping of the whole segment
      */
     void segment(SegmentHeader header, MemorySegment bytes);
 
-    /** The scanner stands at the next record, which was found good. */
+    /** Called for each valid record, with the scanner positioned at it. */
     void record(RecordScanner record);
 }

@@ -16,9 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log, mapped for reading only: to find out whether it is sound, or to take what
- * is whole of it. Changes nothing on disk. What a {@link LogSink} was given stays readable until
- * this is closed. Engine threads only.
+ * A log's segments, mapped read-only for verification or salvage. Modifies nothing on disk. The
+ * bytes passed to a {@link LogSink} stay readable until this is closed. Engine threads only.
  */
 public final class StoredLog implements AutoCloseable {
 
@@ -29,9 +28,9 @@ public final class StoredLog implements AutoCloseable {
     }
 
     /**
-     * Opens the segments of a directory.
+     * Opens the segments in a directory.
      *
-     * @param from number of the first that matters
+     * @param from the lowest segment number to include
      */
     public static StoredLog open(Directory directory, long from) throws IOException {
         StoredLog log = new StoredLog(new ArrayList<>());
@@ -54,12 +53,12 @@ public final class StoredLog implements AutoCloseable {
         return images.stream().map(SegmentImage::name).toList();
     }
 
-    /** Returns how long the files are together, in bytes. */
+    /** Returns the total size of the files in bytes. */
     public long bytes() {
         return images.stream().mapToLong(image -> image.bytes().byteSize()).sum();
     }
 
-    /** Returns the store that the first segment with a whole header belongs to, or null. */
+    /** Returns the store id in the first intact segment header, or null if there is none. */
     public @Nullable UUID storeId() throws IOException {
         for (SegmentImage image : images) {
             if (image.hasIntactHeader()) {
@@ -69,7 +68,9 @@ public final class StoredLog implements AutoCloseable {
         return null;
     }
 
-    /** Returns where the log begins if it begins with the first segment there is, or null. */
+    /**
+     * Returns the anchor of the oldest segment, or null if there is none or its header is corrupt.
+     */
     public @Nullable LogAnchor anchor() throws IOException {
         return images.isEmpty() || !images.getFirst().hasIntactHeader()
                 ? null
@@ -77,18 +78,18 @@ public final class StoredLog implements AutoCloseable {
     }
 
     /**
-     * Judges the log as an open would, see {@link LogInspection}.
+     * Validates the log as an open would, see {@link LogInspection}.
      *
-     * @param sink is given the records up to where the log ends, or is damaged
-     * @return the torn tail that an open would cut off, or null
-     * @throws LogKVException.Corruption if an open would refuse it
+     * @param sink receives the records up to the end of the log or the first invalid bytes
+     * @return the torn tail that an open would truncate, or null
+     * @throws LogKVException.Corruption if an open would fail
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one of the files
      */
     public Event.@Nullable TailCut inspect(UUID storeId, LogAnchor anchor, LogSink sink)
             throws IOException {
         if (images.isEmpty()) {
             if (anchor.equals(LogAnchor.FIRST)) {
-                return null; // an open would start the log
+                return null; // an open would create the log
             }
             throw LogInspection.beginningIsMissing(anchor);
         }
@@ -96,12 +97,12 @@ public final class StoredLog implements AutoCloseable {
     }
 
     /**
-     * Reads every whole record, also after what is damaged, see {@link LogSalvage}.
+     * Reads every intact record, including those after corruption, see {@link LogSalvage}.
      *
-     * @param anchor where the log begins, or null if that is not known
-     * @param firstSequence without an anchor: a number above those of all operations in tables
-     * @param losses takes what is damaged
-     * @param torn takes what a crash may have left in this way, as in a torn tail
+     * @param anchor the start of the log, or null if it is unknown
+     * @param firstSequence used without an anchor; greater than all sequence numbers in tables
+     * @param losses receives the losses due to corruption
+     * @param torn receives the losses that a crash can explain, such as a torn tail
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one of the files
      */
     public void salvage(

@@ -19,19 +19,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a log that was inspected into the state in which it can be appended to: cuts a torn tail,
- * and makes what is left durable, so that the same log is found whatever happens next. May itself
- * stop at any point and be run again.
+ * Prepares an inspected log for appends. It truncates a torn tail and fsyncs the rest, so that
+ * every later recovery finds the same log. It can itself crash at any point and be run again.
  *
- * <p>The order of the repairs matters. Segments after a cut go first, the newest before the older,
- * each deletion durable before the next: a log with a hole in its numbers is corruption. Then the
- * rest of the cut segment is filled with zeros: a record that was lost in the middle may be
- * followed by whole ones, and they would fit again after a new record of the same length. Only then
- * does anybody append.
+ * <p>The order of the steps matters:
  *
- * <p>A first segment whose header never reached the device is cut at its very beginning, in the
- * same order: it is all zeros on the device before it gets the header that the {@link LogAnchor}
- * tells.
+ * <ol>
+ *   <li>Segments after the truncation point are deleted, newest first, each deletion durable before
+ *       the next. A gap in the segment numbers would count as corruption.
+ *   <li>The rest of the truncated segment is zeroed. Intact records may follow a lost one, and they
+ *       would become valid again after a new record of the same length.
+ *   <li>Only then may appends start.
+ * </ol>
+ *
+ * <p>A first segment whose header never reached the disk is truncated at offset 0 in the same
+ * order. It is all zeros on disk before it gets the header that the {@link LogAnchor} specifies.
  */
 final class TornTailRepair {
 
@@ -44,11 +46,11 @@ final class TornTailRepair {
     private final LogSink sink;
 
     /**
-     * @param images all segments from the first on, mapped
-     * @param inspection of these
-     * @param first the header of the first segment if it has to be started again; its capacity is
-     *     what new segments get
-     * @param sink is told of a segment that is started again
+     * @param images all segments from the anchor on
+     * @param inspection the result of scanning them
+     * @param first the header for the first segment if that has to be reinitialized; its capacity
+     *     is that of new segments
+     * @param sink is notified of a reinitialized segment
      */
     TornTailRepair(
             Directory directory,
@@ -64,9 +66,9 @@ final class TornTailRepair {
     }
 
     /**
-     * Mends the log.
+     * Repairs the log and makes it durable.
      *
-     * @param obsolete names of segments that do not belong to the log any more
+     * @param obsolete the file names of segments before the anchor
      */
     RecoveredLog mend(List<String> obsolete) throws IOException {
         LogInspection.Damage damage = inspection.damage();
@@ -81,7 +83,7 @@ final class TornTailRepair {
         if (refusal == null) {
             dropPrepared(last);
         } else if (prepared != null && prepared.arena().scope().isAlive()) {
-            prepared.close(); // the next open mends the rest
+            prepared.close(); // the next open finishes the repair
         }
         return new RecoveredLog(
                 segments(whole),
@@ -95,9 +97,9 @@ final class TornTailRepair {
     }
 
     /**
-     * Brings the log to the device as it was found, with nothing after its end.
+     * Makes the recovered log durable, with only zeros after its end.
      *
-     * @return null, or why there is no space for that: a store on a full device can still be read
+     * @return null, or the error if the disk is full; the store can still be opened for reads then
      */
     private @Nullable IOException makeDurable(List<LogInspection.Scanned> whole)
             throws IOException {
@@ -119,16 +121,16 @@ final class TornTailRepair {
         }
     }
 
-    /** Deletes the segment that was prepared after the last, if there is one. */
+    /** Deletes the prepared segment after the last one, if there is any. */
     private void dropPrepared(LogInspection.Scanned last) throws IOException {
-        if (last.endPosition() == SegmentHeader.BYTES) { // the first, without a record
-            // The prepared one first: alone, it would be a log whose beginning is missing.
+        if (last.endPosition() == SegmentHeader.BYTES) { // the first segment, without records
+            // Delete the prepared segment first: alone, it would be a log that lacks its start.
             delete(inspection.blank());
             if (LogAnchor.at(last.header())
-                    .equals(LogAnchor.FIRST)) { // a repair has synced its own
+                    .equals(LogAnchor.FIRST)) { // a repaired store has synced its name
                 nameAgain(last.header().number());
             }
-        } else if (inspection.damage() == null) { // else it is gone with all others after the cut
+        } else if (inspection.damage() == null) { // otherwise the truncation has deleted it
             discard(inspection.blank());
         }
     }
@@ -140,8 +142,8 @@ final class TornTailRepair {
     }
 
     /**
-     * Clears what lies after the end, also where that is no whole record: two parts of one that are
-     * in different pages, of which one is old and the other is written anew, can make it whole.
+     * Zeros everything after the end, even partial records. A stale page and a newly written page
+     * could otherwise combine into an intact record.
      */
     private static void zeroBehind(LogInspection.Scanned last) throws IOException {
         if (!last.scanner().isZeroToLimit()) {
@@ -197,9 +199,9 @@ final class TornTailRepair {
     }
 
     /**
-     * Writes what is not known to be durable once more, and forces it. A force alone would prove
-     * nothing: if an earlier process met one that failed, the kernel counts the pages as clean
-     * since then, and they are on no device.
+     * Rewrites and fsyncs the bytes that are not known to be durable. An fsync alone is not enough:
+     * after a failed fsync in an earlier process, the kernel treats the pages as clean although
+     * they are not on disk.
      */
     private static void makeDurable(LogInspection.Scanned scanned, long durablePosition)
             throws IOException {
@@ -207,7 +209,7 @@ final class TornTailRepair {
             return;
         }
         SegmentImage image = scanned.image();
-        long end = // with the zeros after the last record
+        long end = // including the zero terminator
                 Math.min(
                         scanned.scanner().end() + RecordFormat.HEADER_BYTES,
                         image.bytes().byteSize());
@@ -220,14 +222,14 @@ final class TornTailRepair {
                 from += piece.byteSize();
             }
         }
-        // All of it: what an earlier process has stored may be on no device either.
+        // The whole mapping: an earlier process may have left unsynced mmap writes anywhere.
         image.file().force(image.bytes());
     }
 
     /**
-     * Reserves the space after the records, which a crash may have taken: it was reserved in the
-     * page cache. A segment that was forced since it was made has it on the device, as this one has
-     * when it is forced next. Where there is no room the store opens all the same, to be read.
+     * Reallocates the space after the records. It may have been reserved only in the page cache and
+     * lost in a crash. That is unnecessary once the segment has been fsynced. If the disk is full,
+     * the store still opens for reads.
      */
     private void reserveBehind(LogInspection.Scanned last, long durablePosition)
             throws IOException {
@@ -246,9 +248,9 @@ final class TornTailRepair {
     }
 
     /**
-     * Makes the name of a segment durable that nothing was written to yet: whoever made it may have
-     * died before the directory was synced, or met a sync that failed. As with {@link
-     * #makeDurable}, a sync alone would prove nothing, so the name is given once more.
+     * Makes the name of an empty segment durable. Its creator may have crashed before the directory
+     * sync, or that sync may have failed. As in {@link #makeDurable}, a sync alone is not enough,
+     * so the file is renamed away and back.
      */
     private void nameAgain(long number) throws IOException {
         directory.rename(SegmentFiles.name(number), SegmentFiles.unfinishedName(number));
@@ -257,8 +259,8 @@ final class TornTailRepair {
     }
 
     /**
-     * Deletes a segment that was prepared before: its space may not be reserved any more. It may
-     * also have been in use when power was lost, and its header with it.
+     * Deletes a segment that an earlier process prepared. Its space may no longer be reserved, or
+     * it may have been in use and lost its header in a power failure.
      */
     private void discard(@Nullable SegmentImage image) throws IOException {
         if (image != null) {

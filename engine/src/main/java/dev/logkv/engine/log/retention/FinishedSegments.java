@@ -18,43 +18,39 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of the files of segments that the log is done with: everything in them is in tables,
- * and they are closed. Each file has one of three ends, and all are decided here.
+ * Decides whether to keep, recycle or delete the file of a flushed and closed log segment.
  *
  * <ul>
- *   <li>It stays for those who still read the log. Each has a {@link Hold}, which says from where
- *       on, and how much may be kept for it. What is more or older than that goes, and so does the
- *       oldest when space on the device is short: nobody can fill it by being slow. {@link
- *       Holds#gap} tells the reader.
- *   <li>One file at a time waits to become the next segment, see {@link SegmentFactory}.
- *   <li>The others are deleted.
+ *   <li>A file is kept while a {@link Hold} covers it. Files beyond the hold's size or age limit
+ *       are released, and so are the oldest ones when disk space is short, so a slow consumer
+ *       cannot fill the disk. {@link Holds#gap} reports the loss to the consumer.
+ *   <li>One file at a time is kept as the <em>spare</em>, which {@link SegmentFactory} recycles.
+ *   <li>All other files are deleted.
  * </ul>
  *
- * Holds are files that other processes may change at any time, so they are read before any file
- * goes.
+ * <p>Other processes may change hold files at any time, so holds are reread before a file is
+ * released.
  *
- * <p>No end has to be durable: recovery does not look at what lies before the beginning of the log,
- * and the next open {@linkplain #takeOver decides again}. May be used by many threads; what reads
- * and deletes files is for engine threads only.
+ * <p>None of these decisions has to be durable: recovery ignores segments before the anchor, and
+ * the next open {@linkplain #takeOver decides again}.
+ *
+ * <p>Thread-safe. Methods that read or delete files are for engine threads only.
  */
 public final class FinishedSegments {
 
-    /** What {@link #tidy} returns when there is nothing to wait for. */
+    /** Returned by {@link #tidy} when no further call is due. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** No file waits where there is no room for so many like it above the free-space floor. */
+    /** A spare is kept only if this many files of its size fit above the free-space floor. */
     private static final long SEGMENTS_FREE = 8;
 
-    /** A file that nobody has recycled for so long is deleted: the store is at rest. */
+    /** A spare that is unused for this long is deleted, since the store is idle. */
     private static final long SPARE_MILLIS = 10_000;
 
-    /**
-     * A file of a segment, and since when the log is done with it, in milliseconds of the
-     * scheduler.
-     */
+    /** A flushed segment's file and the time it was finished, in scheduler milliseconds. */
     record Finished(long number, String name, long bytes, long sinceMillis) {}
 
-    /** So often is looked whether a hold has changed that files are kept for. */
+    /** Interval between rereads of the holds while files are kept for them. */
     private static final long LOOK_MILLIS = 10_000;
 
     private final Directory directory;
@@ -63,31 +59,31 @@ public final class FinishedSegments {
     private final HoldWatch holds;
     private final KeptLoads loads;
 
-    /** Held while a file is deleted that nobody wants: whoever is short of space waits for it. */
+    /** Held while a file is being deleted, so that {@link #makeRoom} can wait for the space. */
     private final Object deleting = new Object();
 
     // Guarded by this.
 
-    /** Those that stay for readers, by the numbers of their segments. */
+    /** The files that are kept for holds, by segment number. */
     private final NavigableMap<Long, Finished> finished = new TreeMap<>();
 
-    /** The one that waits to be recycled. */
+    /** The file that is kept for recycling. */
     private @Nullable Finished spare;
 
     private long spareSinceMillis;
 
-    /** Not guarded: a writer says so, and must not wait. */
+    /** Minimum size of a spare. Volatile instead of guarded, because writers must not block. */
     private volatile long wantedBytes;
 
-    /** When to decide again which files stay. */
+    /** When to reevaluate which files are kept. */
     private long dueMillis = NEVER;
 
     /**
-     * @param freeSpaceFloor bytes on the device that stay free for others
-     * @param loads what bulk loads have added, which goes with the segments
-     * @param bytesMax length of the longest files that are recycled
-     * @param held sent when somebody begins to {@linkplain #isHeld hold} the log
-     * @param faults told in words of each hold that cannot be read
+     * @param freeSpaceFloor bytes of disk space to leave free for other programs
+     * @param loads the files of bulk loads, which are deleted along with the segments
+     * @param bytesMax the size of the largest file that is recycled
+     * @param held signaled when the log becomes {@linkplain #isHeld held}
+     * @param faults receives a message for each unreadable hold
      */
     public FinishedSegments(
             Directory directory,
@@ -104,27 +100,28 @@ public final class FinishedSegments {
     }
 
     /**
-     * Returns whether somebody held the log when the holds were last read. Who reads it sees only
-     * what is durable, so it must become so soon. Any thread.
+     * Returns whether there was a hold when the holds were last read. If so, writes must be synced
+     * soon, because consumers see only durable records. May be called on any thread.
      */
     public boolean isHeld() {
         return holds.isHeld();
     }
 
-    /** Reads the holds, and returns the same; true if they cannot be read. */
+    /** Rereads the holds and returns whether there are any, or true if they cannot be read. */
     public boolean isHeldNow() {
         try {
             return !holds.look().isEmpty();
         } catch (IOException e) {
-            return true; // whoever would let go of a file meets it again
+            return true; // the error recurs before any file is released
         }
     }
 
     /**
-     * Takes the files that an earlier process was done with, and deletes those that nobody holds.
+     * Adopts the flushed segments that an earlier process left, and deletes those that are not
+     * held.
      *
-     * @param numbers of their segments
-     * @param clock tells how old they are
+     * @param numbers their segment numbers
+     * @param clock the wall clock, used to compute their age
      */
     public synchronized void takeOver(List<Long> numbers, long nowMillis, InstantSource clock)
             throws IOException {
@@ -151,7 +148,7 @@ public final class FinishedSegments {
         dueMillis = nowMillis;
     }
 
-    /** Takes what was loaded after a segment of the log, for those who read it. */
+    /** Registers the files of the bulk load that followed a segment. */
     public synchronized void addLoad(long segment) {
         loads.add(segment);
     }
@@ -162,7 +159,7 @@ public final class FinishedSegments {
         finished.pollFirstEntry();
     }
 
-    /** Returns when a segment was left for the next one, as far as their headers say. */
+    /** Returns when a segment was sealed, as estimated from the segment headers. */
     private static long sealedMillis(LogFiles files, long number) throws IOException {
         long next = createdMillis(files, number + 1);
         return next == 0 ? createdMillis(files, number) : next;
@@ -173,7 +170,7 @@ public final class FinishedSegments {
             SegmentHeader header = files.header(number);
             return header == null ? 0 : header.createdMillis();
         } catch (LogKVException e) {
-            return 0; // whoever reads the log finds out
+            return 0; // the log's readers report the error
         }
     }
 
@@ -184,9 +181,9 @@ public final class FinishedSegments {
     }
 
     /**
-     * Takes a file that the log is done with. May be called again for one when it has failed.
+     * Adds the file of a flushed segment. May be retried after a failure.
      *
-     * @param number of its segment
+     * @param number its segment number
      */
     public void add(long number, String name, long bytes, long nowMillis) throws IOException {
         synchronized (this) {
@@ -197,10 +194,10 @@ public final class FinishedSegments {
     }
 
     /**
-     * Recycles or deletes what nobody wants any more. Deletes without the lock: that takes a while,
-     * and whoever makes the next segment must not wait for it.
+     * Recycles or deletes the files that are no longer held. Deletion is slow and runs outside this
+     * object's monitor, so that it does not block the preparation of the next segment.
      *
-     * @return when to call this again, in milliseconds of the scheduler, or {@link #NEVER}
+     * @return when to call this again, in scheduler milliseconds, or {@link #NEVER}
      */
     public long tidy(long nowMillis) throws IOException {
         Finished needless = takeNeedless(nowMillis);
@@ -221,7 +218,7 @@ public final class FinishedSegments {
         return spare != null && nowMillis - spareSinceMillis >= SPARE_MILLIS;
     }
 
-    /** Gives away the next file that is to be deleted, or returns null if there is none. */
+    /** Removes and returns the next file to delete, or returns null if there is none. */
     private synchronized @Nullable Finished takeNeedless(long nowMillis) throws IOException {
         if (nowMillis < dueMillis) {
             return null;
@@ -240,7 +237,7 @@ public final class FinishedSegments {
         return null;
     }
 
-    /** It is not if an earlier attempt was done with it that has failed later. */
+    /** The file is missing if an earlier attempt removed it and then failed. */
     private boolean isThere(Finished file) throws IOException {
         return directory.list().contains(file.name());
     }
@@ -274,10 +271,10 @@ public final class FinishedSegments {
         return file.bytes() >= wantedBytes
                 && file.bytes() <= bytesMax
                 && directory.freeBytes() >= freeSpaceFloor + SEGMENTS_FREE * file.bytes()
-                && directory.links(file.name()) == 1; // else a copy of the store has it too
+                && directory.links(file.name()) == 1; // otherwise a copy of the store shares it
     }
 
-    /** Returns the number of the first segment that somebody holds. */
+    /** Returns the number of the oldest segment that any hold keeps. */
     private long firstKept(long nowMillis) throws IOException {
         return finished.isEmpty() ? Long.MAX_VALUE : firstKept(holds.look(), nowMillis);
     }
@@ -290,7 +287,9 @@ public final class FinishedSegments {
         return first;
     }
 
-    /** Returns the same for one hold: what is too old for it goes, and the oldest if it is much. */
+    /**
+     * Returns the number of the oldest segment that a hold keeps within its age and size limits.
+     */
     private long firstKept(Hold hold, long nowMillis) throws IOException {
         long bytes = 0;
         for (Map.Entry<Long, Finished> file :
@@ -305,14 +304,14 @@ public final class FinishedSegments {
     }
 
     /**
-     * Lets go of the oldest files that are held, until so much is free on the device, or none is
-     * left: those who write go first.
+     * Deletes held files, oldest first, until {@code freeBytes} are free or none is left. Writes
+     * take priority over holds.
      */
     public void makeRoom(long freeBytes) throws IOException {
         if (directory.freeBytes() >= freeBytes) {
             return;
         }
-        synchronized (deleting) { // there may be enough after that
+        synchronized (deleting) { // a deletion in progress may free enough
             synchronized (this) {
                 if (directory.freeBytes() < freeBytes) {
                     loads.deletePassing();
@@ -324,24 +323,24 @@ public final class FinishedSegments {
         }
     }
 
-    /** Returns the bytes of all files that are kept for readers. */
+    /** Returns the total size of the segment files that are kept for holds. */
     public synchronized long heldBytes() {
         return finished.values().stream().mapToLong(Finished::bytes).sum();
     }
 
-    /** Says how long a file has to be at least, to be of use as the next segment. */
+    /** Sets the minimum size that a file needs to be recycled as the next segment. */
     public void wants(long bytes) {
         wantedBytes = bytes;
     }
 
-    /** Returns the length of the file that waits to be recycled, or 0. */
+    /** Returns the size of the spare, or 0 if there is none. */
     public synchronized long spareBytes() {
         return spare == null ? 0 : spare.bytes();
     }
 
     /**
-     * Gives the file away that waits to be recycled, if there is one. It stays for those who have
-     * begun to hold it meanwhile.
+     * Removes and returns the spare. Returns null if there is none, or if a new hold covers it, in
+     * which case the file is kept.
      */
     synchronized @Nullable Finished takeSpare() throws IOException {
         Finished taken = spare;
@@ -360,7 +359,10 @@ public final class FinishedSegments {
         return taken;
     }
 
-    /** Deletes what nobody holds, and stays only for a while. When the store is being closed. */
+    /**
+     * Deletes the spare and the bulk load files that are in their grace period. Called when the
+     * store closes.
+     */
     public void deletePassing() throws IOException {
         synchronized (this) {
             loads.deletePassing();
@@ -368,7 +370,7 @@ public final class FinishedSegments {
         deleteSpare();
     }
 
-    /** Deletes the file that waits to be recycled, if there is one that nobody holds. */
+    /** Deletes the spare, unless there is none or a hold covers it. */
     public void deleteSpare() throws IOException {
         Finished taken = takeSpare();
         if (taken != null) {
@@ -383,7 +385,7 @@ public final class FinishedSegments {
         }
     }
 
-    /** Takes a file back that could not be recycled or deleted, so that it is tried again. */
+    /** Restores a spare that could not be recycled or deleted, so that it is retried. */
     synchronized void takeBack(Finished taken, IOException failure) {
         if (spare == null) {
             Cleanup.after(

@@ -4,17 +4,17 @@ import dev.logkv.engine.log.LogPosition;
 import java.util.UUID;
 
 /**
- * What one reader of the log asks for: files that would be deleted, because all that is in them is
- * in tables, stay for him. So much and so long, that is: nobody can fill the device by being slow.
+ * A consumer's request to keep flushed log segments that it has yet to read. Change feeds and
+ * backups use holds. A hold has size and age limits, so a slow consumer cannot fill the disk.
  *
- * @param name chosen by the reader, see {@link HoldFiles#name}
- * @param storeId of the store
- * @param branch of the store, or {@link #NO_BRANCH}
- * @param from what lies before it is not needed
- * @param bytesMax how many bytes of files are kept at most
- * @param ageMillisMax how long a file is kept after the log was done with it, in milliseconds
- * @param createdMillis when it was made, in milliseconds since the epoch
- * @param movedMillis when it was last moved, or made
+ * @param name chosen by the consumer, see {@link HoldFiles#name}
+ * @param storeId the store's id
+ * @param branch the store's timeline, or {@link #NO_BRANCH}
+ * @param from the first position that the consumer still needs
+ * @param bytesMax the maximum total size of the kept files
+ * @param ageMillisMax how long a file is kept after its flush, in milliseconds
+ * @param createdMillis the creation time, in milliseconds since the epoch
+ * @param movedMillis the time of the last move; initially the creation time
  */
 public record Hold(
         String name,
@@ -29,13 +29,13 @@ public record Hold(
     /** Starts the name of a backup repository's hold. On disk: never change. */
     public static final String BACKUP_PREFIX = "backup ";
 
-    /** In place of a branch that is not known. */
+    /** Placeholder for an unknown timeline. */
     public static final UUID NO_BRANCH = new UUID(0, 0);
 
-    /** How many bytes are kept unless told. */
+    /** Default size limit, in bytes. */
     public static final long BYTES_MAX = 1L << 30;
 
-    /** How long a file is kept unless told: seven days, in milliseconds. */
+    /** Default age limit: seven days, in milliseconds. */
     public static final long AGE_MILLIS_MAX = 7L * 24 * 60 * 60 * 1000;
 
     /** The position of a marker: after every segment. On disk: never change. */
@@ -49,7 +49,7 @@ public record Hold(
         }
     }
 
-    /** Returns a new hold with the usual limits. */
+    /** Returns a new hold with the default limits. */
     public static Hold create(
             String name, UUID storeId, UUID branch, LogPosition from, long nowMillis) {
         return new Hold(
@@ -66,13 +66,13 @@ public record Hold(
         return from.segment() == NOWHERE.segment();
     }
 
-    /** Returns this hold at another place. */
+    /** Returns a copy of this hold with a different position. */
     public Hold movedTo(LogPosition position, long nowMillis) {
         return new Hold(
                 name, storeId, branch, position, bytesMax, ageMillisMax, createdMillis, nowMillis);
     }
 
-    /** Returns this hold with other limits. */
+    /** Returns a copy of this hold with different limits. */
     public Hold withLimits(long bytes, long ageMillis) {
         return new Hold(name, storeId, branch, from, bytes, ageMillis, createdMillis, movedMillis);
     }

@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Prints a hold in words, for people who look into a store. */
+/** Prints a hold file as text, for {@code logkv dump}. */
 public final class HoldDump {
 
     private HoldDump() {}
@@ -17,9 +17,9 @@ public final class HoldDump {
     /**
      * Prints a hold.
      *
-     * @throws dev.logkv.LogKVException.Corruption if the file is damaged
+     * @throws dev.logkv.LogKVException.Corruption if the file is corrupt
      * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote it
-     * @throws IOException if the file cannot be read, or the output not be written
+     * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
         byte[] bytes = new byte[HoldFormat.BYTES];

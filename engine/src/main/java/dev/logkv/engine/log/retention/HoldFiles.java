@@ -8,30 +8,33 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names of the files of holds: the name that the user chose, and {@code .hold}. All but small
- * letters, digits, {@code _} and {@code -} is written as the bytes of UTF-8, {@code %20} for a
- * space, so that every file system tells two names apart.
+ * Converts between hold names and file names. A file name is the hold's name followed by {@code
+ * .hold}. Every UTF-8 byte other than a lowercase letter, a digit, {@code _} or {@code -} is
+ * percent-encoded, so that different names stay distinct on every file system.
  */
 final class HoldFiles {
 
-    /** The longest name, in bytes of UTF-8: three times as many, and the endings, fit a file. */
+    /**
+     * The longest hold name in UTF-8 bytes. Fully encoded and with its suffixes, it still fits in a
+     * file name.
+     */
     static final int NAME_BYTES_MAX = 64;
 
-    /** What stands for itself. */
+    /** The characters that are not encoded. */
     private static final String PLAIN = "abcdefghijklmnopqrstuvwxyz0123456789_-";
 
     private static final String UNFINISHED = ".tmp";
     private static final Pattern NAME = Pattern.compile("((?:[a-z0-9_-]|%[0-9a-f]{2})+)\\.hold");
 
-    /** Windows has devices of these names, whatever follows the dot. */
+    /** Names that Windows reserves, with any extension. */
     private static final Pattern DEVICE = Pattern.compile("con|prn|aux|nul|(com|lpt)[0-9]");
 
     private HoldFiles() {}
 
     /**
-     * Returns the name of the file of a hold.
+     * Returns a hold's file name.
      *
-     * @throws IllegalArgumentException if the hold cannot have that name
+     * @throws IllegalArgumentException if the hold's name is invalid
      */
     static String name(String hold) {
         if (!isName(hold)) {
@@ -59,7 +62,7 @@ final class HoldFiles {
                 && new String(bytes, StandardCharsets.UTF_8).equals(hold);
     }
 
-    /** Name of the file while it is written. */
+    /** Returns the temporary name that the file has while it is written. */
     static String unfinishedName(String hold) {
         return name(hold) + UNFINISHED;
     }
@@ -73,8 +76,8 @@ final class HoldFiles {
     }
 
     /**
-     * Returns the name of the hold that a file is of, or nothing for another file: also for one of
-     * a name that {@link #name} never gives.
+     * Returns the hold name for a file name, or empty if {@link #name} never produces that file
+     * name.
      */
     static Optional<String> holdOf(String file) {
         Matcher matcher = NAME.matcher(file);

@@ -7,7 +7,7 @@ import dev.logkv.engine.log.LogPosition;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 
-/** The bytes of a hold. Byte map: docs/format/hold.md. */
+/** Encodes and decodes a hold file. See docs/format/hold.md. */
 final class HoldFormat {
 
     /** Bytes of the file. On disk: never change. */
@@ -16,7 +16,7 @@ final class HoldFormat {
     /** Newest version that this release reads, and the one that it writes. */
     static final short VERSION = 1;
 
-    /** In the common header: files of holds have names, and no numbers. */
+    /** The file number in the common header; hold files are not numbered. */
     private static final long NO_NUMBER = 0;
 
     private static final int BRANCH = 40;
@@ -48,9 +48,9 @@ final class HoldFormat {
     }
 
     /**
-     * Reads a hold from the bytes of a file, which may be anything.
+     * Validates and decodes the content of a hold file.
      *
-     * @throws LogKVException.Corruption if it is none
+     * @throws LogKVException.Corruption if it is not a valid hold
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     static Hold read(MemorySegment bytes, String file, String name) {

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The holds as the writer of the log sees them, who asks others for nothing: a hold that cannot be
- * read keeps all there is, within the usual limits, until somebody makes it anew or drops it. So
- * nothing is lost because of it, and the store goes on. May be used by many threads.
+ * Reads the holds for the store's writer and tolerates bad hold files. An unreadable hold keeps the
+ * entire log, within the default limits, until it is rewritten or dropped. So it neither loses its
+ * segments nor stops the store. Thread-safe.
  */
 final class HoldWatch {
 
@@ -24,14 +24,14 @@ final class HoldWatch {
     private final Signal begun;
     private final Consumer<String> faults;
 
-    /** Names of those that could not be read. Guarded by this. */
+    /** Names of the unreadable holds that were already reported. Guarded by this. */
     private final Set<String> told = new HashSet<>();
 
     private volatile boolean isHeld;
 
     /**
-     * @param begun sent when there are holds and were none
-     * @param faults told in words of each hold that cannot be read, once
+     * @param begun signaled when the first hold appears
+     * @param faults receives one message for each unreadable hold
      */
     HoldWatch(Directory directory, Signal begun, Consumer<String> faults) {
         this.holds = new Holds(directory);
@@ -39,7 +39,7 @@ final class HoldWatch {
         this.faults = faults;
     }
 
-    /** Reads all holds. */
+    /** Reads all holds except markers. */
     synchronized List<Hold> look() throws IOException {
         List<Hold> found = new ArrayList<>();
         for (String name : holds.names()) {
@@ -68,7 +68,7 @@ final class HoldWatch {
         return found;
     }
 
-    /** Returns whether there were any holds at the last look. */
+    /** Returns whether the last {@link #look} found any hold. */
     boolean isHeld() {
         return isHeld;
     }

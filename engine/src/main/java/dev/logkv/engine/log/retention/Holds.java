@@ -14,12 +14,12 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holds on the log of a store: a small file each, in its directory. They may be made, moved and
- * dropped by any process, also while another one has the store open. That one reads them each time
- * before it lets go of a file, see {@link FinishedSegments}, so no lock is needed.
+ * Reads and writes the hold files in a store's directory. Any process may create, move and drop
+ * holds, even while another one has the store open. No lock is needed, because the writer rereads
+ * them before it releases a file; see {@link FinishedSegments}.
  *
- * <p>Whoever makes a hold looks after that whether something was gone already: {@link #gap}, or a
- * {@code BatchReader}, which finds out by itself. Engine threads only.
+ * <p>After creating a hold, the caller must check that its segments were not already deleted,
+ * either with {@link #gap} or by opening a {@code BatchReader}. Engine threads only.
  */
 public final class Holds {
 
@@ -29,12 +29,12 @@ public final class Holds {
         this.directory = directory;
     }
 
-    /** Returns whether a file is that of a hold, finished or not. */
+    /** Returns whether a name is that of a hold file or of its temporary file. */
     public static boolean isFile(String name) {
         return HoldFiles.isHold(name);
     }
 
-    /** Returns the names of all holds, sorted; also of those whose file is damaged. */
+    /** Returns the sorted names of all holds, including those with a corrupt file. */
     public List<String> names() throws IOException {
         List<String> names = new ArrayList<>();
         for (String file : directory.list()) {
@@ -47,8 +47,8 @@ public final class Holds {
     /**
      * Reads a hold.
      *
-     * @return null if there is none of that name
-     * @throws LogKVException.Corruption if its file is damaged: it is to be made anew
+     * @return null if there is no hold with that name
+     * @throws LogKVException.Corruption if its file is corrupt; the hold must be recreated
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public @Nullable Hold read(String name) throws IOException {
@@ -63,7 +63,9 @@ public final class Holds {
         }
     }
 
-    /** Makes a hold, or puts it in place of the one of that name. Durable when this returns. */
+    /**
+     * Creates a hold, or atomically replaces the one with the same name. Durable when this returns.
+     */
     public void put(Hold hold) throws IOException {
         String unfinished = HoldFiles.unfinishedName(hold.name());
         directory.deleteIfPresent(unfinished); // left by a crash
@@ -81,7 +83,7 @@ public final class Holds {
     }
 
     /**
-     * Moves a hold: what lies before a position is not needed any more. Durable when this returns.
+     * Moves a hold to a position, releasing the log before it. Durable when this returns.
      *
      * @throws NoSuchElementException if there is no such hold
      */
@@ -95,16 +97,16 @@ public final class Holds {
         return moved;
     }
 
-    /** Drops a hold, if there is one of that name. Durable when this returns. */
+    /** Drops a hold if it exists. Durable when this returns. */
     public void drop(String name) throws IOException {
         directory.deleteIfPresent(HoldFiles.name(name));
         directory.sync();
     }
 
     /**
-     * Returns whether a hold has lost something: a limit was met, or the device was full.
+     * Checks whether a hold has lost operations, because it exceeded a limit or the disk was full.
      *
-     * @return the gap, with the first position that is left after it; or null if nothing is lost
+     * @return the gap, with the first remaining position after it, or null if nothing is lost
      */
     public @Nullable LogGap gap(Hold hold) throws IOException {
         return LogGap.after(LogFiles.of(directory), hold.from());

@@ -6,26 +6,28 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
- * How long {@link LoadedFiles} stay: as long as the segment of the log before them, and a little
- * longer, for those who read the log without a hold. For one thread at a time.
+ * Schedules the deletion of {@link LoadedFiles}. The files of a bulk load are kept as long as the
+ * log segment before the load, plus a grace period for readers without a hold. Not thread-safe.
  */
 final class KeptLoads {
 
-    /** Whoever keeps up has read it by then. */
+    /** The grace period, which is long enough for a reader that keeps up. */
     private static final long LONGER_MILLIS = 10_000;
 
     private static final long NEVER = FinishedSegments.NEVER;
 
     private final LoadedFiles files;
 
-    /** When to delete what was loaded after a segment; {@link #NEVER} while that is there. */
+    /**
+     * Deletion time of each load, by preceding segment; {@link #NEVER} while that segment exists.
+     */
     private final Map<Long, Long> dueMillis = new HashMap<>();
 
     KeptLoads(LoadedFiles files) {
         this.files = files;
     }
 
-    /** Takes what was there when the store was opened, and deletes what nobody reads any more. */
+    /** Adopts the loads found at open, and deletes those whose segment is not kept. */
     void takeOver(LongPredicate isKept) throws IOException {
         for (long segment : files.segments()) {
             if (isKept.test(segment)) {
@@ -36,22 +38,22 @@ final class KeptLoads {
         }
     }
 
-    /** Takes what was loaded after a segment that is still there. */
+    /** Registers the load that followed an existing segment. */
     void add(long segment) {
         dueMillis.put(segment, NEVER);
     }
 
-    /** Says that a segment stays after all. */
+    /** Cancels the grace period, because the segment is kept after all. */
     void keep(long segment) {
         dueMillis.computeIfPresent(segment, (_, _) -> NEVER);
     }
 
-    /** Says that a segment is gone. */
+    /** Starts the grace period, because the segment was released. */
     void segmentGone(long segment, long nowMillis) {
         dueMillis.computeIfPresent(segment, (_, _) -> nowMillis + LONGER_MILLIS);
     }
 
-    /** Deletes what was loaded after a segment at once, to make room. */
+    /** Deletes the load that followed a segment, without a grace period. */
     void delete(long segment) throws IOException {
         if (dueMillis.containsKey(segment)) {
             files.delete(segment);
@@ -59,7 +61,7 @@ final class KeptLoads {
         }
     }
 
-    /** Deletes what is due; returns when to call this again, or {@link #NEVER}. */
+    /** Deletes the loads that are due; returns when to call this again, or {@link #NEVER}. */
     long tidy(long nowMillis) throws IOException {
         long next = NEVER;
         for (Map.Entry<Long, Long> load : Map.copyOf(dueMillis).entrySet()) {
@@ -72,12 +74,12 @@ final class KeptLoads {
         return next;
     }
 
-    /** Deletes what is left of segments that are gone. */
+    /** Deletes all loads that are in their grace period. */
     void deletePassing() throws IOException {
         tidy(NEVER - 1);
     }
 
-    /** Returns how much space is taken for readers alone by what was loaded after a segment. */
+    /** Returns the space that the load after a segment occupies only for the log's readers. */
     long bytes(long segment) throws IOException {
         return dueMillis.containsKey(segment) ? files.bytes(segment) : 0;
     }

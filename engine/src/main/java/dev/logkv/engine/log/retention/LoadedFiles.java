@@ -10,11 +10,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What bulk loads have added to a store, for those who read its log: the log has nothing of it. The
- * tables and the segments with their values get a second name, in a directory of their own, so that
- * they outlive the merges of the store and take no space before that. The directory is called after
- * the last segment of the log before the load. A file beside it says whether all of it is there.
- * Names: docs/format/load.md. Engine threads only; one at a time.
+ * Keeps the files of bulk loads available to change feeds, since a load bypasses the log.
+ *
+ * <p>A load's tables and value segments are hard-linked into a subdirectory, so they outlive
+ * compaction and take no extra space until then. The subdirectory is named after the last log
+ * segment before the load. A marker file next to it records whether it is complete. See
+ * docs/format/load.md.
+ *
+ * <p>Not thread-safe; engine threads only.
  */
 public final class LoadedFiles {
 
@@ -30,7 +33,7 @@ public final class LoadedFiles {
         this.store = store;
     }
 
-    /** Returns whether a file in the directory of a store has such a name. */
+    /** Returns whether a name in the store's directory is that of a load's marker file. */
     public static boolean isFile(String name) {
         return segment(name).isPresent();
     }
@@ -40,7 +43,7 @@ public final class LoadedFiles {
         return complete.isPresent() ? complete : NumberedName.number(name, INCOMPLETE);
     }
 
-    /** Returns the segments after which something was loaded that is here, also in part. */
+    /** Returns the preceding segment's number for each load that is kept, complete or not. */
     List<Long> segments() throws IOException {
         List<Long> segments = new ArrayList<>();
         for (String name : store.list()) {
@@ -50,13 +53,13 @@ public final class LoadedFiles {
     }
 
     /**
-     * Gives files a second name, before they are part of the store.
+     * Hard-links the files of a load, before they are installed in the store.
      *
-     * @param segment the last one of the log before the load
-     * @return false if the file system cannot do that
+     * @param segment the last log segment before the load
+     * @return false if the file system cannot link them
      */
     public boolean begin(long segment, List<String> names) throws IOException {
-        delete(segment); // what an attempt has left that failed
+        delete(segment); // leftovers of a failed attempt
         store.create(NumberedName.of(segment, INCOMPLETE)).close();
         store.sync();
         try (Directory loaded =
@@ -71,25 +74,30 @@ public final class LoadedFiles {
         }
     }
 
-    /** Says that the files are part of the store by now. */
+    /** Marks a load as complete, after its files were installed in the store. */
     public void complete(long segment) throws IOException {
         store.rename(NumberedName.of(segment, INCOMPLETE), NumberedName.of(segment, COMPLETE));
         store.sync();
     }
 
-    /** Returns the directory with all that was loaded after a segment, or null if it is gone. */
+    /**
+     * Opens the directory of the load after a segment, or returns null if it is incomplete or gone.
+     */
     public @Nullable Directory open(long segment) throws IOException {
         return isComplete(segment)
                 ? fileSystem.openDirectoryForReading(store.path().resolve(directory(segment)))
                 : null;
     }
 
-    /** Returns whether all of it is there: it may go at any moment, but then this turns first. */
+    /**
+     * Returns whether all files of a load exist. They may be deleted at any time, but this becomes
+     * false first.
+     */
     public boolean isComplete(long segment) throws IOException {
         return store.list().contains(NumberedName.of(segment, COMPLETE));
     }
 
-    /** Returns how much space would be free without it. */
+    /** Returns the space that deleting a load's directory would reclaim. */
     long bytes(long segment) throws IOException {
         long bytes = 0;
         if (fileSystem.isDirectory(store.path().resolve(directory(segment)))) {
@@ -107,7 +115,7 @@ public final class LoadedFiles {
         return bytes;
     }
 
-    /** Deletes it, if there is anything. */
+    /** Deletes a load's directory and marker file, if they exist. */
     public void delete(long segment) throws IOException {
         String complete = NumberedName.of(segment, COMPLETE);
         String incomplete = NumberedName.of(segment, INCOMPLETE);

@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says that a part of the log is gone that somebody still wanted to read: the store was done with
- * it, and nobody held it, or not long enough. Or the files were replaced by those of another
- * history.
+ * Thrown when a reader needs a part of the log that no longer exists. Either the segments were
+ * released because no hold covered them long enough, or the files were replaced by those of another
+ * timeline.
  */
-@SuppressWarnings("serial") // nobody serializes it
+@SuppressWarnings("serial") // never serialized
 public final class LogGap extends IOException {
 
     private final LogPosition wanted;
@@ -31,7 +31,7 @@ public final class LogGap extends IOException {
         this.isReplaced = isReplaced;
     }
 
-    /** Returns the gap after a position, or null if every operation after it is there. */
+    /** Returns the gap after a position, or null if every later operation is still in the log. */
     public static @Nullable LogGap after(LogFiles files, LogPosition wanted) throws IOException {
         try {
             resume(files, wanted);
@@ -42,8 +42,8 @@ public final class LogGap extends IOException {
     }
 
     /**
-     * Returns a position itself, or the start of a later segment if the deleted ones before that
-     * had no operation after the position: only marks, or nothing.
+     * Returns where to resume reading: the position itself, or the start of a later segment if the
+     * deleted segments in between had no operations after the position.
      *
      * @throws LogGap if an operation is missing
      */
@@ -81,34 +81,34 @@ public final class LogGap extends IOException {
         return LogPosition.at(header);
     }
 
-    /** Returns the gap where the files do not continue the log that was read up to a position. */
+    /** Returns the gap for files that do not continue the log that was read up to a position. */
     public static LogGap ofReplaced(LogPosition wanted) {
         return new LogGap(wanted, null, true);
     }
 
     /**
-     * Returns the gap where a bulk load is missing that nobody has kept.
+     * Returns the gap for a bulk load whose files were not kept.
      *
-     * @param wanted where the log ends before it
-     * @param sequence of all that was loaded
+     * @param wanted the end of the log before the load
+     * @param sequence the sequence number of the loaded entries
      */
     public static LogGap ofLoad(LogPosition wanted, long sequence) {
         return new LogGap(wanted, new LogPosition(wanted.segment() + 1, 0, sequence + 1), false);
     }
 
-    /** Returns whether a segment begins right after what was read to its end. */
+    /** Returns whether a segment directly follows the given end of its predecessor. */
     public static boolean continues(SegmentHeader header, LogPosition end) {
         return header.previousNumber() == end.segment()
                 && header.previousBytes() == end.offset()
                 && header.firstSequence() == end.nextSequence();
     }
 
-    /** Returns whether the files have another history, rather than a shorter one. */
+    /** Returns whether the files belong to another timeline, as opposed to having been released. */
     public boolean isReplaced() {
         return isReplaced;
     }
 
-    /** Returns from where on the log was wanted. */
+    /** Returns the position that the reader asked for. */
     public LogPosition wanted() {
         return wanted;
     }

@@ -20,32 +20,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes segment files: full length, mapped, and durable under their names before anybody uses them.
- * So a mapped store cannot lose its file, nor run out of space where the file system writes in
- * place, and a segment that is shorter than its header says was damaged by somebody.
+ * Creates and recycles log segment files. Before its first use, a file has its full length, is
+ * mapped, and is durable under its final name. So an mmap write cannot lose its file in a crash, or
+ * run out of space on a file system that writes in place. A segment shorter than its header states
+ * is corrupt.
  *
- * <p>A new file is filled with zeros. Where writers wait for the device these are forced, because
- * the first of them would wait for that. Where they do not, only the length is, which costs next to
- * nothing, and the zeros are written into the page cache: that reserves their space, and in a log
- * that grows fast the records replace them before the device ever sees them.
+ * <p>A new file is filled with zeros. For synced writes the zeros are fsynced in advance, or the
+ * first write would have to wait for that. Otherwise only the length is fsynced, which is cheap,
+ * and the zeros go to the page cache. That reserves their space, and in a fast-growing log records
+ * overwrite them before write-back.
  *
- * <p>A file whose segment is not part of the log any more saves that, the search for free blocks,
- * and the deletion: one such is kept to be recycled. What it holds stays in it, after a few bytes
- * that say that it has no header yet; checksums tell old records from new ones. A file that a copy
- * of the store has too, by a hard link, is deleted instead, and stays in the copy. So it is while
- * another process reads the store.
+ * <p>Recycling a flushed segment's file saves the zero fill, the block allocation and the deletion.
+ * Its header is replaced with a marker. The stale records remain, and checksums distinguish them
+ * from new ones. The file is deleted instead if a copy of the store has a hard link to it, or while
+ * another process is reading the store.
  *
- * <p>Engine threads only, one at a time.
+ * <p>Not thread-safe; engine threads only.
  */
 public final class SegmentFactory {
 
-    /** Capacity of a segment that only seals the one before it. */
+    /** Capacity of a segment that exists only so that its predecessor can be sealed. */
     private static final long SEAL_BYTES = SegmentHeader.BYTES + RecordFormat.HEADER_BYTES;
 
-    /** Space is reserved in such pieces, so that it is known how far that is. */
+    /** Space is allocated in chunks of this size, so that progress can be reported. */
     private static final long PIECE_BYTES = StoreFile.CALL_BYTES;
 
-    /** How far recycling is as long as it goes on: it seldom takes long, and has no parts. */
+    /**
+     * The progress reported during recycling, which is usually quick and has no measurable steps.
+     */
     private static final double RECYCLING = 0.5;
 
     private final Directory directory;
@@ -56,8 +58,8 @@ public final class SegmentFactory {
     private volatile double progress;
 
     /**
-     * @param freeSpaceFloor bytes on the device that stay free for others
-     * @param finished has a file that can be recycled, now and then
+     * @param freeSpaceFloor bytes of disk space to leave free for other programs
+     * @param finished supplies files to recycle
      */
     public SegmentFactory(Directory directory, long freeSpaceFloor, FinishedSegments finished) {
         this.directory = directory;
@@ -66,12 +68,12 @@ public final class SegmentFactory {
     }
 
     /**
-     * Makes a blank segment, in place of one of the same number. One that is recycled may be longer
-     * than is asked for.
+     * Creates a blank segment, replacing any file with the same number. A recycled one may be
+     * larger than requested.
      *
-     * @param left how many bytes it leaves free on the device
-     * @param filled whether its zeros are to be on the device
-     * @throws LogKVException.OutOfSpace if there is no room for it; nothing is left behind
+     * @param left bytes of disk space that must remain free
+     * @param filled whether to fsync the zeros
+     * @throws LogKVException.OutOfSpace if there is not enough space; no file is left behind
      */
     public BlankSegment create(long number, long capacity, long left, boolean filled)
             throws IOException {
@@ -93,7 +95,7 @@ public final class SegmentFactory {
             return null;
         }
         try (Directory.Exclusion alone = directory.exclude()) {
-            // Another process may be reading it, or a copy of the store may have it since.
+            // Another process may be reading it, or it may have been hard-linked in the meantime.
             if (alone == null || directory.links(spare.name()) > 1) {
                 directory.delete(spare.name());
                 return null;
@@ -106,15 +108,15 @@ public final class SegmentFactory {
     }
 
     /**
-     * Makes a blank segment that has room for nothing but a mark, below the free-space floor if
-     * need be: for the one before it to be sealed and flushed, which gives space back. Whoever
-     * writes needs another one, and is refused below the floor.
+     * Creates a blank segment with room for only a mark, ignoring the free-space floor. This allows
+     * the previous segment to be sealed and flushed, which reclaims space. A write needs yet
+     * another segment, so it still fails below the floor.
      */
     public BlankSegment createForFlush(long number) throws IOException {
         return create(number, SEAL_BYTES, 0, true, bytes -> {});
     }
 
-    /** Makes the first segment of a new store. Its header is durable when this returns. */
+    /** Creates the first segment of a new store. Its header is durable when this returns. */
     public Segment createFirst(SegmentHeader header) throws IOException {
         BlankSegment blank =
                 create(header.number(), header.capacity(), freeSpaceFloor, true, header::write);
@@ -122,8 +124,9 @@ public final class SegmentFactory {
     }
 
     /**
-     * Writes the first segment of a store that has tables already, with room for nothing but a
-     * mark: its log begins with the next one. All but its name is durable when this returns.
+     * Writes the first segment of a store that already has tables. It has room for only a mark, so
+     * writes go to the next segment. The content is durable when this returns; the caller syncs the
+     * directory.
      */
     public static void writeFirst(
             Directory directory, LogAnchor start, UUID storeId, long nowMillis) throws IOException {
@@ -136,22 +139,22 @@ public final class SegmentFactory {
         }
     }
 
-    /** Deletes a blank segment that is not wanted any more. */
+    /** Closes and deletes a blank segment that is no longer needed. */
     public void delete(BlankSegment blank) throws IOException {
         blank.close();
         directory.delete(SegmentFiles.name(blank.number()));
     }
 
     /**
-     * Returns how far {@link #create} is, from 0 to 1. It is counted while space is reserved, and
-     * where zeros are forced after that, these are the second half. A file that is recycled counts
-     * as half done until it is. Any thread.
+     * Returns the progress of {@link #create}, from 0 to 1. It advances as space is allocated. If
+     * the zeros are fsynced, that counts as the second half. Recycling reports 0.5. May be called
+     * on any thread.
      */
     public double progress() {
         return progress;
     }
 
-    /** Returns how many bytes are free on the device. */
+    /** Returns the free disk space in bytes. */
     public long freeBytes() throws IOException {
         return directory.freeBytes();
     }
@@ -164,7 +167,7 @@ public final class SegmentFactory {
             throw outOfSpace(free, capacity, left, null);
         }
         String unfinished = SegmentFiles.unfinishedName(number);
-        // One may be left from an attempt that failed.
+        // A failed attempt may have left one.
         directory.deleteIfPresent(unfinished);
         String name = unfinished;
         StoreFile file = createFile(name, capacity);
@@ -193,8 +196,8 @@ public final class SegmentFactory {
     }
 
     /**
-     * Makes a blank segment of a file that was another one. That it is none any more is durable
-     * before its name is: else a loss of power could leave a whole header of another segment.
+     * Recycles a file as a blank segment. The marker is made durable before the rename; otherwise a
+     * power failure could leave the old segment's intact header under the new name.
      */
     private BlankSegment recycle(FinishedSegments.Finished kept, long number) throws IOException {
         progress = RECYCLING;
@@ -225,14 +228,14 @@ public final class SegmentFactory {
         }
     }
 
-    /** Any call may want new space of a full device, whatever it counts as free. */
+    /** Any call can fail on a full disk, regardless of the reported free space. */
     private void throwIfFull(Throwable failure, long capacity) throws IOException {
         if (failure instanceof IOException e && FullDevice.isReasonOf(e)) {
             throw outOfSpace(directory.freeBytes(), capacity, 0, e);
         }
     }
 
-    /** By a call: the page may not be in memory any more. */
+    /** Uses a write call, because the page may have been evicted from the page cache. */
     private static void writeRecycled(StoreFile file, long number) throws IOException {
         MemorySegment begin =
                 MemorySegment.ofArray(new byte[SegmentHeader.BYTES + RecordFormat.HEADER_BYTES]);
@@ -249,7 +252,7 @@ public final class SegmentFactory {
                 progress = (double) to / (grows ? 2 * capacity : capacity);
             }
         } catch (IOException e) {
-            // The operating system's message, which the caller looks at, may be in any language.
+            // Check the free space, because the caller may not recognize a localized error message.
             long free = directory.freeBytes();
             long missing = grows ? capacity - file.size() : capacity;
             if (free < missing) {
@@ -275,8 +278,8 @@ public final class SegmentFactory {
     }
 
     /**
-     * Deletes what was made, under its last name too: a directory whose sync has failed may forget
-     * that name, and must not be asked to keep it.
+     * Deletes a partly created segment, even if it has its final name. After a failed directory
+     * sync, that name cannot be relied on to become durable.
      */
     private void discard(StoreFile file, Arena arena, String name, Throwable failure) {
         Cleanup.after(failure, arena::close);

@@ -1,6 +1,9 @@
 /**
- * Decides how long log segments are kept after their flush, and recycles or deletes their files. A
- * hold pins segments for a change feed or a backup.
+ * The life cycle of log segment files. {@code SegmentFactory} creates them, and {@code
+ * FinishedSegments} keeps, recycles or deletes them after their flush. A {@code Hold} pins flushed
+ * segments for a change feed or a backup, and a reader whose segments are gone gets a {@code
+ * LogGap}. {@code LoadedFiles} keeps the tables of bulk loads for the same readers. File access is
+ * for engine threads only.
  */
 @NullMarked
 package dev.logkv.engine.log.retention;

@@ -12,19 +12,19 @@ import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 
 /**
- * Reads the committed batches of a log, whole and in order, none twice and none left out. Somebody
- * else may be writing to the log meanwhile.
+ * Reads the durable batches of a log in order, each exactly once and complete. Another thread or
+ * process may be appending to the log.
  *
- * <p>Only what is durable is a batch here. What is not may be lost with the power, and other
- * batches get its numbers. The records themselves say how far the log was durable when they were
- * appended, so this looks ahead of what it gives out; {@link #durableTo} is for who knows more.
+ * <p>An unsynced batch is not returned, because a power failure could lose it and its sequence
+ * numbers would be reused. Each record stores the durable position at the time of its append, so
+ * the reader looks ahead for a witness. A caller with better information uses {@link #durableTo}.
  *
- * <p>Files must not be recycled while they are read: that takes a {@code Hold}. For one engine
- * thread at a time.
+ * <p>The caller needs a {@code Hold}, so that files are not recycled while they are read. Not
+ * thread-safe; engine threads only.
  */
 public final class BatchReader implements AutoCloseable {
 
-    /** A {@link #stamp} that is not known. */
+    /** An unknown {@link #stamp}. */
     public static final int NO_STAMP = 0;
 
     /** A writer that knows of a hold syncs within a second, and appends a mark within another. */
@@ -33,13 +33,13 @@ public final class BatchReader implements AutoCloseable {
     private final LogFiles files;
     private final LogWalk batches;
 
-    /** Looks for what records say of those before them. */
+    /** Runs ahead of {@link #batches} to find witnesses. */
     private final LogWalk ahead;
 
-    /** Log position up to where the log is known to be durable. */
+    /** Log position up to which the log is known to be durable. */
     private long durablePosition;
 
-    /** Where there was something that is no whole record, the last time. */
+    /** Log position at which the lookahead last found an invalid record, or -1. */
     private long stuckPosition = -1;
 
     private LogPosition position;
@@ -57,11 +57,11 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Begins to read.
+     * Opens a reader.
      *
-     * @param from a {@link #position} of an earlier reader, or another end of a batch
-     * @throws LogGap if that part of the log is gone
-     * @throws LogKVException.Corruption if the log has no such file, but one of another store
+     * @param from the {@link #position} of an earlier reader, or any other batch boundary
+     * @throws LogGap if that part of the log no longer exists
+     * @throws LogKVException.Corruption if the segment belongs to another store
      */
     public static BatchReader open(LogFiles files, UUID storeId, LogPosition from)
             throws IOException {
@@ -75,10 +75,10 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Says that the log is durable up to somewhere.
+     * Declares that the log is durable up to a position.
      *
-     * @param logPosition where a record ends, or {@link Long#MAX_VALUE} for all there is, if nobody
-     *     writes to it
+     * @param logPosition the end of a record, or {@link Long#MAX_VALUE} for all of a log that has
+     *     no writer
      */
     public void durableTo(long logPosition) {
         durablePosition = Math.max(durablePosition, logPosition);
@@ -90,12 +90,12 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Notices a segment that was deleted or replaced under its name. Call it before each round of
-     * {@link #next}; the present batch can no longer be read afterwards.
+     * Detects that the current segment's file was deleted or replaced. Call it before each round of
+     * {@link #next}; the current batch can no longer be read afterwards.
      *
-     * @return whether that happened. The caller then checks the manifest: a restored store can have
-     *     the same log so far
-     * @throws LogGap if the present files do not continue what was read
+     * @return whether that happened. The caller then checks the manifest, because a restored store
+     *     can have the same log so far
+     * @throws LogGap if the current files do not continue what was read
      */
     public boolean refresh() throws IOException {
         boolean isChanged = batches.refresh(durablePosition);
@@ -108,10 +108,10 @@ public final class BatchReader implements AutoCloseable {
      * Fsyncs complete batches that have no witness, so that {@link #next} returns them. Recovery
      * keeps every complete record that is on disk, whichever process synced it.
      *
-     * <p>A running writer is given time to do that itself, since it takes back a group of synced
+     * <p>A running writer is given time to sync them itself, since it rolls back a group of synced
      * writes that finds the disk full.
      *
-     * @return whether more is durable than was known
+     * @return whether the known durable position has advanced
      */
     public boolean syncAbandonedTail(Directory store, long nowMillis) throws IOException {
         long before = durablePosition;
@@ -154,9 +154,9 @@ public final class BatchReader implements AutoCloseable {
     /**
      * Moves to the next batch.
      *
-     * @return false if no more is durable yet; to be asked again later
-     * @throws LogGap if what follows is gone
-     * @throws LogKVException.Corruption if bytes are damaged that were durable
+     * @return false if there is no further durable batch yet; the caller may retry later
+     * @throws LogGap if the following part of the log no longer exists
+     * @throws LogKVException.Corruption if durable bytes are corrupt
      */
     public boolean next() throws IOException {
         while (batches.endPosition() < durablePosition || isMoreDurable()) {
@@ -178,17 +178,17 @@ public final class BatchReader implements AutoCloseable {
         return false;
     }
 
-    /** Moves back before the present batch, which {@link #next} then returns again. */
+    /** Moves back before the current batch, which {@link #next} then returns again. */
     public void unread() throws IOException {
         long offset = operationsFrom() - RecordFormat.HEADER_BYTES;
         position = new LogPosition(batches.number(), offset, firstSequence());
         batches.moveTo(position);
     }
 
-    /** Looks for a record that knows that what comes next is durable. */
+    /** Looks ahead for a witness that the next record is durable. */
     private boolean isMoreDurable() throws IOException {
         if (batches.isBeforeLoad()) {
-            return true; // all is in tables
+            return true; // a load flushes the log before it
         }
         ahead.moveTo(batches.position());
         while (ahead.next() || isWholeByNow()) {
@@ -200,13 +200,14 @@ public final class BatchReader implements AutoCloseable {
         if (!ahead.isBeforeLoad()) {
             return false;
         }
-        durablePosition = Math.max(durablePosition, ahead.endPosition()); // all is in tables
-        return true; // also if the batches have come as far: they have to find that out
+        durablePosition =
+                Math.max(durablePosition, ahead.endPosition()); // a load flushes the log before it
+        return true; // even at the end of the segment, so that next() detects the load
     }
 
     /**
-     * Returns when the first batch was written that {@link #next} has not come to, in milliseconds
-     * since the epoch, or {@link Long#MAX_VALUE} if the log has none. It need not be durable.
+     * Returns the write time of the next unread batch, durable or not, in milliseconds since the
+     * epoch. Returns {@link Long#MAX_VALUE} if there is none.
      */
     public long nextMillis() throws IOException {
         ahead.moveTo(batches.position());
@@ -219,45 +220,46 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Returns whether a bulk load comes next, which is not in the log. Then {@link #next} returns
-     * false until {@link #passLoad}.
+     * Returns whether a bulk load, which is not in the log, comes next. If so, {@link #next}
+     * returns false until {@link #passLoad} is called.
      */
     public boolean isBeforeLoad() {
         return batches.isBeforeLoad();
     }
 
-    /** Returns the sequence number of everything that was loaded then. */
+    /** Returns the sequence number that all entries of the upcoming bulk load share. */
     public long loadedSequence() {
         return batches.loadedSequence();
     }
 
     /**
-     * Returns the last segment of the log before that, by which it is called in {@code
+     * Returns the last segment before the upcoming bulk load, which identifies the load in {@code
      * LoadedFiles}.
      */
     public long segmentBeforeLoad() {
         return batches.segmentBeforeLoad();
     }
 
-    /** Returns when that was, in milliseconds since the epoch. */
+    /** Returns the time of the upcoming bulk load, in milliseconds since the epoch. */
     public long loadedMillis() {
         return batches.loadedMillis();
     }
 
-    /** Returns what is missing if nobody has kept what was loaded. */
+    /** Returns the gap to report if the files of the upcoming bulk load were not kept. */
     public LogGap loadIsGone() {
         return LogGap.ofLoad(position, batches.loadedSequence());
     }
 
-    /** Goes on after the bulk load. */
+    /** Moves past the bulk load. */
     public void passLoad() throws IOException {
         batches.passLoad();
         position = batches.position();
     }
 
     /**
-     * A record that is being written is whole the next time, or when later ones are found; one that
-     * is damaged stays so.
+     * Retries an invalid record, and returns whether it is now intact. A record that was being
+     * written is complete by the time a witness for it exists; one that is still invalid is
+     * corrupt.
      */
     private boolean isWholeByNow() throws IOException {
         if (ahead.record().stoppedAtBlank()) {
@@ -273,7 +275,7 @@ public final class BatchReader implements AutoCloseable {
         return false;
     }
 
-    /** Returns where the batches go on after the last one. */
+    /** Returns the position after the last returned batch, at which a reader can resume. */
     public LogPosition position() {
         return position;
     }
@@ -304,16 +306,16 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Returns the bytes that the operations are in, for {@link
-     * dev.logkv.engine.entry.Operation#at}. To be read before the next call of {@link #next}.
+     * Returns the bytes that contain the operations, for {@link
+     * dev.logkv.engine.entry.Operation#at}. Valid until the next call of {@link #next}.
      */
     public MemorySegment bytes() {
         return batches.bytes();
     }
 
     /**
-     * Returns whether the writer has begun to reuse the batch's file, so that what was copied from
-     * it may be wrong. Only a reader that has lost its lock and its hold meets that.
+     * Returns whether the writer has begun to recycle the batch's file, so that bytes copied from
+     * it may be wrong. This happens only to a reader that has lost both its lock and its hold.
      */
     public boolean isRecycled() {
         return batches.isRecycled();

@@ -28,26 +28,26 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a store that another process may be writing to at the same time. Reads it to its end,
- * and later from there on. Changes nothing.
+ * Replays a log that another process may be appending to. It reads up to the current end and can
+ * later continue from there. Modifies nothing on disk.
  *
- * <p>A record that is only half there is the end for now: its writer is at it, or has died. A log
- * that goes on after such a place, and was durable there, is damaged; {@link LogInspection} judges
- * that as for a store that is opened. It cannot be confused with a writer who was faster than this
- * reader: then the place has a record when it is looked at again.
+ * <p>A partial record is the end for now: its writer is still writing it or has crashed. If a later
+ * record witnesses that it was durable, the log is corrupt; {@link LogInspection} decides that as
+ * it does in recovery. A writer that merely overtook this reader is not mistaken for corruption,
+ * because a second read then finds a valid record there.
  *
- * <p>Engine threads only, one at a time.
+ * <p>Not thread-safe; engine threads only.
  */
 public final class LogFollower implements AutoCloseable {
 
-    /** How much of a segment is read to find out whether it was begun. */
+    /** Bytes read to find out whether a segment has been started. */
     private static final int HEAD_BYTES = SegmentHeader.BYTES;
 
-    /** A segment as far as it was read. */
+    /** A segment and its scanner, which is positioned after the last record read. */
     private record Followed(
             RecordScanner scanner, SegmentHeader header, StoreFile file, Segment segment) {
 
-        /** Returns what the header of the next segment has to say. */
+        /** Returns the anchor that the next segment's header must match. */
         LogAnchor next() {
             return new LogAnchor(
                     header.number() + 1,
@@ -65,7 +65,7 @@ public final class LogFollower implements AutoCloseable {
     private final LogSink sink;
     private final List<Followed> followed = new ArrayList<>();
 
-    /** Whether the first segment was not begun, as far as anybody can see. */
+    /** Whether the first segment had no intact header yet. */
     private boolean isUnbegun;
 
     /** Offset of the last record that was read in the last segment, or 0. */
@@ -79,12 +79,12 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /**
-     * Reads a log to its present end.
+     * Reads a log up to its current end.
      *
-     * @param nowMillis when a segment was begun that has no header yet
-     * @param sink is given all of it, and later what comes
-     * @throws LogKVException.Corruption if a file is missing or damaged. Where somebody writes,
-     *     that may mean that the log begins later by now
+     * @param nowMillis the creation time to assume for a segment that has no header yet
+     * @param sink receives all records, including those that {@link #readOn} finds later
+     * @throws LogKVException.Corruption if a file is missing or corrupt. With a live writer, this
+     *     may only mean that the anchor has advanced
      */
     public static LogFollower open(
             Directory directory, UUID storeId, LogAnchor anchor, long nowMillis, LogSink sink)
@@ -118,7 +118,7 @@ public final class LogFollower implements AutoCloseable {
         }
     }
 
-    /** The anchor is durable before the header of its segment is; so that may be missing. */
+    /** Substitutes an empty segment, since the anchor can be durable before the header is. */
     private void addUnbegun(SegmentImage image, long nowMillis) throws IOException {
         isUnbegun = true;
         SegmentHeader header = anchor.header(storeId, nowMillis, image.bytes().byteSize());
@@ -189,8 +189,9 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /**
-     * Returns whether {@link #readOn} continues the log that now begins at an anchor. If not, the
-     * log has left this behind or its files were replaced, and it has to be opened again.
+     * Returns whether {@link #readOn} continues the log that now starts at the given anchor. If
+     * not, the anchor has passed this follower or the files were replaced, and the log has to be
+     * reopened.
      */
     public boolean continues(LogAnchor first) throws IOException {
         List<Followed> needed =
@@ -213,8 +214,8 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /**
-     * Returns whether a log that begins at an anchor follows directly on the last segment, and that
-     * segment still has what was read of it. Reads the whole segment.
+     * Returns whether a log that starts at the given anchor directly follows the last segment, and
+     * that segment still contains the records read from it. Rescans the whole segment.
      */
     public boolean leadsTo(LogAnchor first) throws IOException {
         Followed last = followed.getLast();
@@ -251,15 +252,15 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /**
-     * Reads what has come since.
+     * Reads the records appended since the last read.
      *
-     * @return whether there was anything
+     * @return whether there were new records or segments
      * @throws LogKVException.Corruption as for {@link #open}
      */
     public boolean readOn() throws IOException {
         boolean found = readLast();
         while (!isUnbegun && isBegun(followed.getLast().header().number() + 1)) {
-            found |= readLast(); // whoever has begun the next one is done with this one
+            found |= readLast(); // final once the next segment has been started
             Followed last = followed.getLast();
             if (!addNext(last)) {
                 break;
@@ -271,7 +272,7 @@ public final class LogFollower implements AutoCloseable {
 
     private boolean readLast() throws IOException {
         Followed last = followed.getLast();
-        VarHandle.fullFence(); // after whatever has shown that there is more
+        VarHandle.fullFence(); // order the scan after the read that showed more data
         boolean found =
                 !isUnbegun
                         && scanToEnd(
@@ -289,12 +290,12 @@ public final class LogFollower implements AutoCloseable {
         }
     }
 
-    /** Returns false if the last segment is torn, and lacks what the next one follows. */
+    /** Adds the next segment. Returns false if a bulk load or a torn tail comes before it. */
     private boolean addNext(Followed last) throws IOException {
         SegmentImage image = SegmentImage.open(directory, last.header().number() + 1, false);
         boolean isAdded = false;
         try {
-            boolean isAfterLoad = image.header().isAfterLoad(); // the manifest says where to go on
+            boolean isAfterLoad = image.header().isAfterLoad(); // the manifest has the anchor
             if (!isAfterLoad && image.header().previousBytes() <= last.scanner().end()) {
                 add(image, last.next());
                 isAdded = true;
@@ -307,11 +308,11 @@ public final class LogFollower implements AutoCloseable {
         }
     }
 
-    /** Finds out whether the log may end here, if that is not beyond doubt. */
+    /** Checks a suspicious end of the log, and throws if it is corruption. */
     private void checkEnd() throws IOException {
         while (isDoubtful()) {
             if (readOn()) {
-                return; // there is a writer, and he has gone on where nothing was yet
+                return; // a live writer has appended in the meantime
             }
             LogKVException.Corruption damage = inspect();
             if (damage == null) {
@@ -341,7 +342,7 @@ public final class LogFollower implements AutoCloseable {
         }
     }
 
-    /** For whoever only wants to know whether a log is sound. */
+    /** A sink that discards everything, for validation only. */
     private static final class Unwanted implements LogSink {
 
         @Override
@@ -351,12 +352,12 @@ public final class LogFollower implements AutoCloseable {
         public void record(RecordScanner record) {}
     }
 
-    /** Returns the segments, oldest first. Each is open until it is closed by itself. */
+    /** Returns the segments, oldest first. Each stays open until it is closed. */
     public List<Segment> segments() {
         return followed.stream().map(Followed::segment).toList();
     }
 
-    /** A segment of the log up to where it counts. */
+    /** A prefix of a segment that ends at a record boundary. */
     public record Part(
             SegmentHeader header,
             long usedBytes,
@@ -364,14 +365,14 @@ public final class LogFollower implements AutoCloseable {
             long nextSequence,
             long lastMillis) {}
 
-    /** Returns what was read of each segment, oldest first. */
+    /** Returns the part of each segment that has been read, oldest first. */
     public List<Part> parts() {
         return followed.stream().map(one -> part(one.header(), one.scanner())).toList();
     }
 
     /**
-     * Returns what the log itself says to be durable. Less than all of it: the last records know
-     * only what was forced before them.
+     * Returns the parts that the records witness as durable. This excludes the tail, since a record
+     * only knows of the fsyncs before it.
      */
     public List<Part> durableParts() throws IOException {
         long durable = 0;
@@ -410,7 +411,7 @@ public final class LogFollower implements AutoCloseable {
                 scanner.timeMillis());
     }
 
-    /** Returns the log as recovery would, for reading only. */
+    /** Returns the log in the form that recovery produces, for reading only. */
     public RecoveredLog recovered() {
         Followed last = followed.getLast();
         long base = last.header().basePosition();
@@ -440,12 +441,12 @@ public final class LogFollower implements AutoCloseable {
         return followed.getLast().scanner().timeMillis();
     }
 
-    /** Lets go of the oldest segment, which stays open, and returns it. */
+    /** Removes and returns the oldest segment without closing it. */
     public Segment forgetFirst() {
         return followed.removeFirst().segment();
     }
 
-    /** Closes all segments, for whoever does not use them. */
+    /** Closes all segments, for a caller that has not taken ownership of them. */
     @Override
     public void close() throws IOException {
         for (Followed one : followed) {

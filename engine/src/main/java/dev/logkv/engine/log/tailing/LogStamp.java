@@ -27,7 +27,7 @@ record LogStamp(long offset, int value) {
         return new LogStamp(0, header.previousChecksum() ^ load);
     }
 
-    /** Returns the stamp after the batch that a scanner is at. */
+    /** Returns the stamp after the scanner's current batch. */
     static LogStamp of(RecordScanner batch) {
         return new LogStamp(
                 batch.operationsFrom() - RecordFormat.HEADER_BYTES, batch.lastChecksum());
@@ -55,7 +55,7 @@ record LogStamp(long offset, int value) {
         return stamp;
     }
 
-    /** Returns whether a segment still has the batch, which fails if it was overwritten. */
+    /** Returns whether a segment still contains the batch; false if it was overwritten. */
     boolean isIn(MemorySegment segment) {
         return offset == 0
                 || MappedReads.settled(

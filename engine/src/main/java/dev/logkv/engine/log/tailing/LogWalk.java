@@ -22,13 +22,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps over the records of a log, from one segment to the next, as far as there are any at the
- * moment; somebody may be appending to it. Says nothing about what is durable. For one engine
- * thread at a time.
+ * A cursor over the records of a log that may still be growing. It crosses segment boundaries and
+ * checks the links between segments, but ignores durability. Not thread-safe; engine threads only.
  */
 final class LogWalk implements AutoCloseable {
 
-    /** A segment that is mapped. Its file stays open, to detect a replacement. */
+    /** A mapped segment. Its file stays open, to detect a replacement. */
     private record Opened(
             SegmentHeader header,
             MemorySegment bytes,
@@ -47,20 +46,20 @@ final class LogWalk implements AutoCloseable {
     private final UUID storeId;
     private Opened opened;
 
-    /** Header of the next segment, once it was seen. */
+    /** The next segment's header, once it has been seen. */
     private @Nullable SegmentHeader following;
 
-    /** Whether the checksum of the record before the present place is known. */
+    /** Whether the checksum of the record before the current position is known. */
     private boolean isChained;
 
-    /** Of the last batch that was read in this segment. */
+    /** The stamp of the last batch that was read in this segment. */
     private LogStamp stamp = LogStamp.UNKNOWN;
 
     /** Whether the file is deleted, and its mapping was found to lead to the next segment. */
     private boolean isDeleted;
 
     /**
-     * @throws LogGap if that part of the log is gone
+     * @throws LogGap if that part of the log no longer exists
      */
     LogWalk(LogFiles files, UUID storeId, LogPosition from) throws IOException {
         this.files = files;
@@ -80,7 +79,7 @@ final class LogWalk implements AutoCloseable {
             Opened next = later == from.segment() ? null : open(later);
             if (next != null) {
                 return next;
-            } // it went at this moment
+            } // The file was deleted just now; retry.
         }
     }
 
@@ -131,7 +130,7 @@ final class LogWalk implements AutoCloseable {
         }
     }
 
-    /** Goes to another place. */
+    /** Moves to another position. */
     void moveTo(LogPosition position) throws IOException {
         if (position.segment() == number()) {
             opened.scanner().moveTo(position.offset(), position.nextSequence());
@@ -157,7 +156,7 @@ final class LogWalk implements AutoCloseable {
      *
      * @param knownPosition log position up to which a new file must equal the old one
      * @return whether the file was deleted or replaced
-     * @throws LogGap if the present files do not continue what was read
+     * @throws LogGap if the current files do not continue what was read
      */
     boolean refresh(long knownPosition) throws IOException {
         try {
@@ -198,7 +197,10 @@ final class LogWalk implements AutoCloseable {
         stamp = same;
     }
 
-    /** The mapping is read to its end if the next segment's header confirms its content. */
+    /**
+     * Handles a deleted file. Its mapping is still read to the end if the next segment's header
+     * confirms its content.
+     */
     private void leaveDeleted() throws IOException {
         SegmentHeader next = files.header(number() + 1);
         if (next != null
@@ -235,12 +237,12 @@ final class LogWalk implements AutoCloseable {
         }
     }
 
-    /** Returns whether the file is being reused. The writer overwrites its header first. */
+    /** Returns whether the file is being recycled. The writer overwrites its header first. */
     boolean isRecycled() {
         return RecycleGuard.isRecycled(opened.bytes(), number());
     }
 
-    /** Returns the stamp of the present place; scans the segment if no batch of it was read. */
+    /** Returns the stamp of the current position; scans the segment if no batch of it was read. */
     int stamp() throws IOException {
         if (stamp.offset() == 0) {
             SegmentHeader header = opened.header();
@@ -252,10 +254,10 @@ final class LogWalk implements AutoCloseable {
     /**
      * Moves to the next record.
      *
-     * @return false if there is none yet, or it is not whole, or if a {@linkplain #isBeforeLoad
-     *     bulk load} comes first
-     * @throws LogGap if the next segment is gone
-     * @throws LogKVException.Corruption if a segment ends too early that was left for the next one
+     * @return false if there is no intact next record yet, or if a {@linkplain #isBeforeLoad bulk
+     *     load} comes first
+     * @throws LogGap if the next segment no longer exists
+     * @throws LogKVException.Corruption if a sealed segment ends too early
      */
     boolean next() throws IOException {
         while (!opened.scanner().next()) {
@@ -267,7 +269,7 @@ final class LogWalk implements AutoCloseable {
                 enter(following);
             } else if (!findFollowing()) {
                 return false;
-            } // All records were there before that header was: look again.
+            } // All of this segment's records were written before that header, so scan again.
         }
         isChained = true;
         if (record().operations() > 0) {
@@ -292,29 +294,31 @@ final class LogWalk implements AutoCloseable {
         return true;
     }
 
-    /** Returns whether all records were read before a bulk load, which is not in the log. */
+    /**
+     * Returns whether the cursor has read all records before a bulk load, which is not in the log.
+     */
     boolean isBeforeLoad() {
         return following != null
                 && following.isAfterLoad()
                 && following.previousBytes() == opened.scanner().end();
     }
 
-    /** Returns the sequence number of everything that was loaded then. */
+    /** Returns the sequence number that all entries of the upcoming bulk load share. */
     long loadedSequence() {
         return requireNonNull(following).firstSequence() - 1;
     }
 
-    /** Returns the last segment before that. */
+    /** Returns the last segment before the upcoming bulk load. */
     long segmentBeforeLoad() {
         return requireNonNull(following).number() - 1;
     }
 
-    /** Returns when that was, in milliseconds since the epoch. */
+    /** Returns the time of the upcoming bulk load, in milliseconds since the epoch. */
     long loadedMillis() {
         return requireNonNull(following).createdMillis();
     }
 
-    /** Goes on after the bulk load. */
+    /** Moves past the bulk load. */
     void passLoad() throws IOException {
         enter(requireNonNull(following));
     }
@@ -350,12 +354,15 @@ final class LogWalk implements AutoCloseable {
         isChained = true;
     }
 
-    /** Says what is wrong at the present place. */
+    /** Reports invalid bytes at the current position, like the method below. */
     IOException damage(String reason) throws IOException {
         return damage(SegmentFiles.name(number()), opened.scanner().end(), reason);
     }
 
-    /** Throws what is wrong somewhere, or says that it is gone: files are recycled, too. */
+    /**
+     * Returns a {@link LogGap} if the segment was released, since recycling also invalidates bytes.
+     * Otherwise throws {@link LogKVException.Corruption}.
+     */
     private IOException damage(String file, long offset, String reason) throws IOException {
         LogGap gap = LogGap.after(files, position());
         if (gap != null) {
@@ -364,32 +371,34 @@ final class LogWalk implements AutoCloseable {
         throw new LogKVException.Corruption(file, offset, reason);
     }
 
-    /** Returns whether a record after the present place knew that what is here was durable. */
+    /** Returns whether a record witnesses that the bytes at the current position were durable. */
     boolean isConvicted() throws IOException {
         return opened.scanner().durablePositionAnywhere(endPosition()) > endPosition();
     }
 
-    /** Returns the number of the present segment. */
+    /** Returns the number of the current segment. */
     long number() {
         return opened.header().number();
     }
 
-    /** Returns the present place: the end of the last record. */
+    /** Returns the current position: the end of the last record. */
     LogPosition position() {
         return new LogPosition(number(), record().end(), record().nextSequence());
     }
 
-    /** Returns the same as a log position. */
+    /** Returns the current position as a byte position in the whole log. */
     long endPosition() {
         return opened.header().basePosition() + record().end();
     }
 
-    /** Returns the segment, mapped until this leaves it. */
+    /**
+     * Returns the current segment's mapping, which is valid until the cursor leaves the segment.
+     */
     MemorySegment bytes() {
         return opened.bytes();
     }
 
-    /** Returns what the present record says. */
+    /** Returns the scanner, positioned at the current record. */
     RecordScanner record() {
         return opened.scanner();
     }

@@ -25,13 +25,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment with values that tables point to, mapped, each value verified when it is first read.
- * May be used by any number of threads. Lives as long as the arena that it was mapped into: access
- * after that throws {@link IllegalStateException}.
+ * A memory-mapped file of the value log: a flushed log segment or a {@code .values} file. Each
+ * value's checksum is verified on its first read. Thread-safe. Access after the arena is closed
+ * throws {@link IllegalStateException}.
  */
 public final class ValueSegment {
 
-    /** Values are not shorter, so each begins in a granule of its own. */
+    /** The minimum length of a value, so no two values start in the same granule. */
     private static final int GRANULE_BYTES = ValuePointer.VALUE_BYTES_MIN;
 
     private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
@@ -44,7 +44,7 @@ public final class ValueSegment {
     private final ColdPages cold;
     private volatile boolean fresh;
 
-    /** For each granule a bit: whether the value that begins in it was verified. */
+    /** One bit per granule: whether the value that starts in it has been verified. */
     private final long[] verified;
 
     private ValueSegment(
@@ -65,7 +65,7 @@ public final class ValueSegment {
     }
 
     /**
-     * Takes over the mapping of a segment that this process has written, or read to its end.
+     * Takes ownership of the mapping of a segment that this process has written or fully scanned.
      *
      * @param bytes the whole file, mapped into {@code arena}
      */
@@ -75,11 +75,11 @@ public final class ValueSegment {
     }
 
     /**
-     * Opens a segment, whatever is in it; engine threads only. The file is closed again, the
-     * mapping stays.
+     * Maps a segment without validating its content. The file is closed again; the mapping stays.
+     * Engine threads only.
      *
-     * @param fresh whether this process has written and forced it just now
-     * @throws LogKVException.Corruption if the file is longer than any segment
+     * @param fresh whether this process has just written and fsynced it
+     * @throws LogKVException.Corruption if the file is longer than any valid segment
      */
     public static ValueSegment open(
             Directory directory, long id, @Nullable Residency residency, boolean fresh)
@@ -101,9 +101,9 @@ public final class ValueSegment {
     }
 
     /**
-     * Checks the length of the file and its header.
+     * Validates the file's length and header.
      *
-     * @throws LogKVException.Corruption if it is not that segment of that store
+     * @throws LogKVException.Corruption if it is not this segment of the given store
      */
     public void check(UUID storeId, long fileBytes) throws IOException {
         if (bytes.byteSize() != fileBytes) {
@@ -130,18 +130,18 @@ public final class ValueSegment {
     }
 
     /**
-     * Reads all records, of values that are pointed to and of others.
+     * Validates all records, whether or not a table points to them.
      *
-     * @return what is wrong with the first that cannot be read, or null
+     * @return the first corruption, or null if there is none
      * @throws IOException if the bytes cannot be read
      */
     public LogKVException.@Nullable Corruption inspect() throws IOException {
         RecordScanner scanner =
                 new RecordScanner(bytes, SegmentHeader.read(bytes, name, id), bytes.byteSize());
         while (scanner.next()) {
-            // each is checked completely
+            // next() validates each record
         }
-        // In a file of the log older records may lie after the last one.
+        // A recycled log file may have stale records after the last one.
         boolean isWhole =
                 SegmentId.isOfLog(id)
                         ? scanner.isAtEndOfSealed() && !scanner.isFollowed()
@@ -169,25 +169,25 @@ public final class ValueSegment {
         return bytes.byteSize();
     }
 
-    /** Returns what the values lie in. */
+    /** Returns the mapping of the whole file. */
     public MemorySegment bytes() {
         return bytes;
     }
 
     /**
-     * Returns where a value lies in {@link #bytes}.
+     * Returns the offset of a value in {@link #bytes}, verifying the value if necessary.
      *
-     * @param operation whose pointer leads into this segment
-     * @param alone whether nothing that lies around it will be read next
-     * @throws LogKVException.Corruption if the value is not what its checksum says
+     * @param operation an operation whose value pointer refers to this segment
+     * @param alone true if neighboring values will not be read next, so readahead is useless
+     * @throws LogKVException.Corruption if the value does not match its checksum
      */
     public long offsetOf(Operation operation, boolean alone) {
         return offsetOf(operation, alone, false);
     }
 
     /**
-     * Does the same, but verifies the value even if it was verified before. A copy gets new
-     * checksums, which would hide corruption that has occurred since.
+     * Returns the offset of a value and always verifies the value. A copy gets new checksums, which
+     * would hide corruption that has occurred since an earlier verification.
      */
     public long offsetForCopy(Operation operation) {
         return offsetOf(operation, false, true);
@@ -232,7 +232,7 @@ public final class ValueSegment {
         return offset;
     }
 
-    /** Closes the mapping; twice does nothing. */
+    /** Closes the mapping. Idempotent. */
     public void close() {
         if (arena.scope().isAlive()) {
             arena.close();

@@ -19,16 +19,16 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Writes values that leave the segments they were in as a segment of their own: a record for each,
- * with its key, as in the log. That segment is part of no chain, and the sequence numbers in it are
- * those of the records only: what counts is in the table that points to it.
+ * Writes a {@code .values} file for the values that a flush or compaction relocates. Each value is
+ * stored with its key as one record in the log's format. The file is not part of the log's chain,
+ * and its sequence numbers only count records; the real ones are in the tables that point to it.
  *
- * <p>The file can be relied on once {@link #finish} has returned and the directory was synced.
- * Closing without finishing deletes it. Engine threads only; for one thread.
+ * <p>The file is durable once {@link #finish} has returned and the directory is synced. Closing an
+ * unfinished writer deletes the file. Not thread-safe; engine threads only.
  */
 public final class ValueSegmentWriter implements AutoCloseable {
 
-    /** Sequence number of the first record: the least that there is. */
+    /** Sequence number of the first record: the lowest valid one. */
     private static final long FIRST_SEQUENCE = 1;
 
     private static final int PIECE_BYTES = 16 << 10;
@@ -58,9 +58,9 @@ public final class ValueSegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Creates the file; there must be none of that number.
+     * Creates the file, which must not exist.
      *
-     * @param number as tables have one
+     * @param number a file number, from the same series as those of tables
      */
     public static ValueSegmentWriter create(
             Directory directory, long number, UUID storeId, long nowMillis) throws IOException {
@@ -69,7 +69,7 @@ public final class ValueSegmentWriter implements AutoCloseable {
         try {
             ValueSegmentWriter writer =
                     new ValueSegmentWriter(directory, id, storeId, nowMillis, file);
-            // Its header comes last: that tells how long the file is.
+            // The header is written last, because it contains the file's length.
             int at = writer.output.reserve(SegmentHeader.BYTES);
             writer.output.buffer().asSlice(at, SegmentHeader.BYTES).fill((byte) 0);
             writer.output.advance(SegmentHeader.BYTES);
@@ -86,7 +86,7 @@ public final class ValueSegmentWriter implements AutoCloseable {
         return id;
     }
 
-    /** Returns how long the file is so far. */
+    /** Returns the length of the file so far, in bytes. */
     public long bytes() {
         return output.position();
     }
@@ -94,8 +94,8 @@ public final class ValueSegmentWriter implements AutoCloseable {
     /**
      * Adds the value of a put.
      *
-     * @param operation tells all but the value
-     * @param values what the value lies in, {@code valueOffset} where
+     * @param operation supplies everything except the value
+     * @param values contains the value at {@code valueOffset}
      * @return the offset of the value in this segment
      */
     public long add(Operation operation, MemorySegment values, long valueOffset)
@@ -125,7 +125,7 @@ public final class ValueSegmentWriter implements AutoCloseable {
         return offset + headBytes;
     }
 
-    /** Copies before it checksums, as everywhere: the file may have been truncated underneath. */
+    /** Checksums a copy, because CRC32C over the mapping of a truncated file crashes the JVM. */
     private void checksum(MemorySegment bytes, long from, long length) {
         for (long done = 0; done < length; done += PIECE_BYTES) {
             int count = (int) Math.min(length - done, PIECE_BYTES);
@@ -134,7 +134,7 @@ public final class ValueSegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Writes what is left, and the header, and forces the file; returns its length. */
+    /** Writes the buffered bytes and the header, fsyncs the file and returns its length. */
     public long finish() throws IOException {
         output.flush();
         long fileBytes = output.position();

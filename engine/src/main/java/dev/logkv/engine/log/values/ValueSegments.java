@@ -15,18 +15,20 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The open segments with values that the tables of a version point to. Immutable. */
+/**
+ * The open value log files that a version's tables point to. Resolves value pointers. Immutable.
+ */
 public final class ValueSegments {
 
     public static final ValueSegments NONE = ValueSegments.of(List.of());
 
-    /** Sorted. */
+    /** The segment ids in ascending order. */
     private final long[] ids;
 
-    /** In the same order. */
+    /** Parallel to {@link #ids}. */
     private final ValueSegment[] segments;
 
-    /** Null unless another store object writes the files. */
+    /** Null unless the store is read-only. */
     private final @Nullable RecycleGuard guard;
 
     private ValueSegments(ValueSegment[] segments, @Nullable RecycleGuard guard) {
@@ -87,9 +89,9 @@ public final class ValueSegments {
     }
 
     /**
-     * Returns the segment that the value of a separated operation lies in.
+     * Returns the segment that contains the value of a separated operation.
      *
-     * @throws LogKVException.Corruption if there is none
+     * @throws LogKVException.Corruption if the version has no such segment
      */
     public ValueSegment of(Operation operation) {
         return of(ValuePointer.segment(operation.bytes(), operation.valueOffset()));
@@ -104,10 +106,10 @@ public final class ValueSegments {
     }
 
     /**
-     * Returns the value of an operation, in a table or here, once all of it is in memory: whoever
-     * gets it will not know what to make of a page that cannot be read.
+     * Returns an operation's value, inline or separated, as a slice of the mapping. All of its
+     * pages are touched first, because the recipient cannot handle a fault on an unreadable page.
      *
-     * @param alone whether nothing that lies next to it will be read soon
+     * @param alone true if neighboring values will not be read soon, so readahead is useless
      */
     public MemorySegment value(Operation operation, boolean alone) {
         if (operation.isSeparated()) {
@@ -125,7 +127,7 @@ public final class ValueSegments {
                 operation.bytes(), operation.valueOffset(), operation.valueBytes());
     }
 
-    /** Returns a copy of the value, as above. */
+    /** Returns a copy of the {@link #value} of an operation. */
     public byte[] copyOfValue(Operation operation, boolean alone) {
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
@@ -142,8 +144,8 @@ public final class ValueSegments {
     }
 
     /**
-     * Returns that an entry points to a segment that no table says to point to: who wrote that
-     * table did not tell the truth.
+     * Returns the exception for a value pointer into a segment that the version does not list. It
+     * means that the table's recorded segment references are wrong.
      */
     public static LogKVException.Corruption notListed(long id) {
         return new LogKVException.Corruption(
