@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class BusyFiles {
 
-    /** Of a file that waits to be deleted. On disk: never change. */
+    /** Suffix of a file whose deletion is pending. On disk: never change. */
     static final String SUFFIX = ".logkv-deleted";
 
     /** Files that get replaced, such as holds, are open only for one short read. */
@@ -29,7 +29,7 @@ final class BusyFiles {
 
     private static final long SWEEP_INTERVAL_NANOS = 1_000_000_000;
 
-    /** Of all directories, because a file can outlive the one that it was deleted from. */
+    /** The pending deletions of all directories, because a file can outlive its directory. */
     private static final Set<Path> PENDING = ConcurrentHashMap.newKeySet();
 
     private static volatile long sweptNanos = System.nanoTime();
@@ -79,7 +79,7 @@ final class BusyFiles {
         }
     }
 
-    /** Takes over the files that an earlier writer could not delete. */
+    /** Adopts the files that an earlier writer could not delete. */
     static void adopt(Path directory) {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             left.forEach(PENDING::add);

@@ -4,12 +4,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cleans up in several steps, each of which is done whatever came before. The first failure counts,
- * the others are suppressed in it. For one thread.
+ * Runs a series of cleanup steps, continuing after failures. The first failure is kept, and later
+ * ones are added to it as suppressed exceptions. Not thread-safe.
  */
 public final class Cleanup {
 
-    /** One step. */
+    /** One cleanup step. */
     @FunctionalInterface
     public interface Step {
         void run() throws Exception;
@@ -17,7 +17,7 @@ public final class Cleanup {
 
     private @Nullable Throwable failure;
 
-    /** Does a step in which something has failed already that will be thrown. */
+    /** Runs a step while handling a failure, and adds any new exception to it as suppressed. */
     public static void after(Throwable failure, Step step) {
         try {
             step.run();
@@ -28,7 +28,7 @@ public final class Cleanup {
         }
     }
 
-    /** Does a step. */
+    /** Runs a step and records its failure. */
     public void run(Step step) {
         if (failure != null) {
             after(failure, step);

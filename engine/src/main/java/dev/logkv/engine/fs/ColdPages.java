@@ -4,14 +4,13 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads parts of a mapped file through file calls, before they are read in the mapping. A thread in
- * a page fault cannot stop for the JVM: if the device takes a second for the page, every thread
- * that the garbage collector wants to stop waits for that second. A thread in a file call holds up
- * nobody.
+ * Readahead for a memory-mapped file: loads pages with read calls before they are accessed through
+ * the mapping. A thread in a page fault cannot reach a safepoint, so a slow disk read would stall
+ * every thread that the garbage collector has stopped. A thread in a read call blocks no others.
  *
- * <p>Loads whole pieces of the size of a block, and more of them at a time while they are asked for
- * one after the other, as the kernel does it. One for each part of a file that is read in an order
- * of its own. May be used by any thread; a race loads something twice.
+ * <p>It loads block-sized chunks and, like the kernel, widens the window while access is
+ * sequential. Use one instance for each part of a file that has its own access pattern.
+ * Thread-safe; a race only loads a range twice.
  */
 public final class ColdPages {
 
@@ -22,14 +21,14 @@ public final class ColdPages {
     private final String name;
     private final MemorySegment file;
 
-    /** What was loaded last. */
+    /** The range that was loaded last. */
     private record Window(long from, long to) {}
 
     private Window last;
 
     /**
-     * @param residency that loads, or null to leave it to the faults
-     * @param file the whole file, mapped
+     * @param residency performs the loads, or null to rely on page faults
+     * @param file the mapping of the whole file
      */
     public ColdPages(@Nullable Residency residency, String name, MemorySegment file) {
         this.residency = residency;
@@ -39,8 +38,8 @@ public final class ColdPages {
     }
 
     /**
-     * Loads a part that is touched for the first time. Not where memory is scarce: a point read has
-     * loaded what it wants then, and no more.
+     * Loads a range on its first access. Does nothing if memory is scarce, because a point read has
+     * then loaded exactly what it needs.
      */
     public void loadFirst(long offset, long bytes) {
         if (residency != null && !residency.isScarce()) {
@@ -48,7 +47,7 @@ public final class ColdPages {
         }
     }
 
-    /** Loads a part, and what lies around it, unless it is in memory. */
+    /** Loads a range and its surroundings, unless they are in the page cache. */
     public void load(long offset, long bytes) {
         Window known = last;
         long end = offset + bytes;

@@ -6,25 +6,24 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The memory that Linux allows this process, where control groups (version 2) limit it: the least
- * limit of its group and of all groups around that one, as a container in a pod has them. Above
- * {@code memory.high} the kernel takes pages back as it does above {@code memory.max}, so that
- * counts too.
+ * Reads this process's memory limit from Linux cgroups v2. The limit is the minimum over its cgroup
+ * and all ancestors, such as a container's pod. {@code memory.high} counts as well as {@code
+ * memory.max}, because the kernel reclaims pages above either.
  */
 final class ControlGroup {
 
     private static final List<String> LIMITS = List.of("memory.max", "memory.high");
 
-    /** What the line of version 2 begins with. */
+    /** Prefix of the cgroup v2 line in the membership file. */
     private static final String UNIFIED = "0::/";
 
     private ControlGroup() {}
 
     /**
-     * Returns the least limit, or {@link Long#MAX_VALUE} if there is none.
+     * Returns the lowest limit in bytes, or {@link Long#MAX_VALUE} if there is none.
      *
-     * @param membership the file that says in which groups the process is
-     * @param root where the groups are mounted
+     * @param membership the file that lists the process's cgroups
+     * @param root the mount point of the cgroup hierarchy
      */
     static long memoryBytes(Path membership, Path root) {
         try {
@@ -35,7 +34,7 @@ final class ControlGroup {
                 }
             }
         } catch (IOException e) {
-            // not Linux, or not to be seen from here
+            // not Linux, or cgroups are not visible
         }
         return Long.MAX_VALUE;
     }
@@ -57,7 +56,7 @@ final class ControlGroup {
             String text = Files.readString(file).strip();
             return text.equals("max") ? Long.MAX_VALUE : Long.parseLong(text);
         } catch (IOException | NumberFormatException e) {
-            return Long.MAX_VALUE; // the outermost group has no limits
+            return Long.MAX_VALUE; // the root cgroup has no limit files
         }
     }
 }

@@ -10,21 +10,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One flat directory of files. What is created, renamed or deleted in it is durable after the next
- * {@link #sync}, and may be durable in any order before it; the bytes of a file are another matter,
- * see {@link StoreFile#force}.
+ * A flat directory of files. Creations, renames and deletions are durable after the next {@link
+ * #sync}; before that they may become durable in any order. File contents are synced separately,
+ * with {@link StoreFile#force}.
  *
- * <p>Safe for use by several threads. Engine threads only: an interrupted thread would close the
- * channel that it is using.
+ * <p>Thread-safe, but for engine threads only: an interrupt would close the channel that the thread
+ * is using.
  */
 public interface Directory extends AutoCloseable {
 
-    /** Where it is; for messages. */
+    /** Returns the directory's path, for messages. */
     Path path();
 
     /**
-     * Returns a new arena to map files into, for any thread to use and to close. The JVM has every
-     * thread stop for a moment when one is closed; a simulation with one thread needs none of that.
+     * Returns a new arena for mappings, which any thread may use and close. Closing a shared arena
+     * briefly stops every JVM thread, which a single-threaded simulation avoids by overriding this.
      */
     default Arena newArena() {
         return Arena.ofShared();
@@ -33,35 +33,35 @@ public interface Directory extends AutoCloseable {
     /** Returns the names of the regular files, sorted. */
     List<String> list() throws IOException;
 
-    /** Returns whether there is nothing at all but a lock file, not even another directory. */
+    /** Returns whether the directory has no subdirectories and no files other than lock files. */
     default boolean isEmpty() throws IOException {
         return list().isEmpty();
     }
 
     /**
-     * Creates an empty file, readable and writable by its owner only.
+     * Creates an empty file that only its owner can read and write.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if there is one of that name
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
     StoreFile create(String name) throws IOException;
 
     /**
      * Opens a file for reading and writing.
      *
-     * @throws NoSuchFileException if there is none of that name
+     * @throws NoSuchFileException if the file does not exist
      */
     StoreFile open(String name) throws IOException;
 
     /**
      * Opens a file for writes that are durable when they return.
      *
-     * @return null where there is no such thing
+     * @return null if that is not supported
      */
     default @Nullable SyncedOutput openSynced(String name) throws IOException {
         return null;
     }
 
-    /** Opens a file as above, or returns null if there is none of that name. */
+    /** Opens a file like {@link #open}, or returns null if it does not exist. */
     default @Nullable StoreFile openIfPresent(String name) throws IOException {
         try {
             return open(name);
@@ -71,7 +71,7 @@ public interface Directory extends AutoCloseable {
     }
 
     /**
-     * Renames a file atomically, in place of one that has the new name. Open files stay open. On
+     * Renames a file atomically, replacing any file with the new name. Open files stay open. On
      * Windows it fails if the replaced file stays open for seconds.
      */
     void rename(String from, String to) throws IOException;
@@ -79,7 +79,7 @@ public interface Directory extends AutoCloseable {
     /** Deletes a file. Open files and mappings of it stay usable. */
     void delete(String name) throws IOException;
 
-    /** Deletes a file as above, if there is one of that name. */
+    /** Deletes a file if it exists. */
     default void deleteIfPresent(String name) throws IOException {
         if (list().contains(name)) {
             delete(name);
@@ -87,88 +87,89 @@ public interface Directory extends AutoCloseable {
     }
 
     /**
-     * Gives a file of this directory the same name in another one, too. It is not to be changed any
-     * more then, by nobody.
+     * Creates a hard link to a file, under the same name, in another directory. The file must not
+     * be modified afterwards.
      *
-     * @return false if that is not possible: the other directory is on another device, or nobody
-     *     could find out later that the file has two names. The latter is no obstacle for a
-     *     subdirectory
+     * @return false if the target is on another file system, or if link counts are unavailable, so
+     *     that the link could not be detected later. A subdirectory does not need link counts
      */
     default boolean link(String name, Directory target) throws IOException {
         return false;
     }
 
     /**
-     * Returns how many names a file has, in all directories. A file with more than one belongs to a
-     * copy of the store too, and must not be written to. 1 where the file system does not tell, as
-     * on Windows.
+     * Returns a file's hard link count, or 1 if the file system does not report it, as on Windows.
+     * A file with several links is shared with a copy of the store and must not be written to.
      *
-     * @throws NoSuchFileException if there is none of that name
+     * @throws NoSuchFileException if the file does not exist
      */
     int links(String name) throws IOException;
 
-    /** Returns the stamp of a file, or null if there is none of that name. */
+    /** Returns the stamp of a file, or null if the file does not exist. */
     @Nullable FileStamp stamp(String name) throws IOException;
 
     /** Makes every creation, rename and deletion before this call durable. */
     void sync() throws IOException;
 
     /**
-     * Returns how many bytes this process may still allocate on the device; {@link Long#MAX_VALUE}
-     * if the device has no size, as one in memory that was made without a limit.
+     * Returns the disk space available to this process in bytes, or {@link Long#MAX_VALUE} if the
+     * file system has no size, such as an unlimited in-memory one.
      */
     long freeBytes() throws IOException;
 
-    /** Returns how large the device is, in bytes; {@link Long#MAX_VALUE} if it has no size. */
+    /** Returns the size of the file system in bytes, or {@link Long#MAX_VALUE} if it has none. */
     long deviceBytes() throws IOException;
 
     /**
-     * Brings a part of a mapped file into memory, if it is not there, and no more than that. A
-     * fault in the mapping would read what lies around too, up to megabytes by the settings of the
-     * device, and throw out as much when memory is short.
+     * Reads just the given range of a mapped file into the page cache, unless it is resident. A
+     * page fault would also trigger readahead, up to megabytes depending on the disk's settings,
+     * and evict as much when memory is short.
      *
-     * <p>A hint, and the one call here for any thread: an interrupt does not close what it uses.
-     * Where it fails nothing is said, because the access that follows meets the same fault.
+     * <p>This is a hint. Unlike the other methods it may be called on any thread, because an
+     * interrupt closes nothing that it uses. I/O errors are ignored, since the following access
+     * fails in the same way.
      *
-     * @param mapping of the whole file
-     * @return whether any of it is known not to have been there: it may have changed on the device
+     * @param mapping the mapping of the whole file
+     * @return whether any page is known not to have been resident; its content may have changed on
+     *     disk
      * @throws IllegalStateException if the mapping was closed
      */
     boolean load(String name, MemorySegment mapping, long offset, long bytes);
 
     /**
-     * Returns how much memory there is for this process and for the pages of its files, in bytes:
-     * that of the machine, or what a container allows.
+     * Returns the memory available to this process and its page cache, in bytes: the machine's
+     * memory or the container's limit.
      */
     long memoryBytes();
 
     /**
-     * Takes the exclusive lock of this directory, held until {@link #close}. The lock is the
-     * operating system's, on a file {@value #LOCK_FILE} that names its holder. That name counts
-     * too, because POSIX drops a process's lock when it closes any channel on the file.
+     * Takes the directory's exclusive lock and holds it until {@link #close}. This is an OS lock on
+     * the file {@value #LOCK_FILE}, which also names the holder. The name is checked too, because
+     * POSIX drops a process's lock when it closes any channel on the file.
      *
-     * <p>If the lock is lost in spite of that, every later change and every force of a file fails,
-     * with who has the directory.
+     * <p>If the lock is lost anyway, every later modification and fsync fails with a message that
+     * names the new holder.
      *
-     * @throws LogKVException.Locked if somebody holds it, with who that is
+     * @throws LogKVException.Locked if the directory is already locked; the message names the
+     *     holder
      */
     void lock() throws IOException;
 
     /**
-     * Has whoever writes to this directory leave the content of files alone until {@link #close},
-     * so that they can be read meanwhile. They may still be appended to, renamed and deleted.
-     * Without it, what is read may turn into something else. For a process that has not locked it.
-     * Calling it again restores a lock that was lost.
+     * Takes a shared lock, held until {@link #close}, that stops the writer from recycling files.
+     * Files may still be appended to, renamed and deleted. Without this lock a file's content may
+     * change while it is read. It is meant for a process that does not hold the {@link #lock}.
+     * Calling it again restores a lost lock.
      *
-     * @throws LogKVException.Locked if the writer keeps readers out for many seconds
+     * @throws LogKVException.Locked if the writer excludes readers for many seconds
      */
     void share() throws IOException;
 
     /**
-     * Keeps readers out who would {@link #share}, for a moment in which a file gets another
-     * content. For whoever has locked the directory.
+     * Briefly blocks {@link #share} while a file is recycled. The caller must hold the {@link
+     * #lock}.
      *
-     * @return ends it; or null if there are readers, or may be
+     * @return a handle that ends the exclusion, or null if there are or may be readers
      */
     @Nullable Exclusion exclude() throws IOException;
 
@@ -192,14 +193,14 @@ public interface Directory extends AutoCloseable {
      */
     boolean hasWriter() throws IOException;
 
-    /** A moment in which nobody else reads. */
+    /** A short period during which no reader holds the shared lock. */
     @FunctionalInterface
     interface Exclusion extends AutoCloseable {
         @Override
         void close() throws IOException;
     }
 
-    /** Lets go of the lock, if it was taken. Files stay open. Closing twice does nothing. */
+    /** Releases the directory's lock, if it was taken. Files stay open. Idempotent. */
     @Override
     void close() throws IOException;
 

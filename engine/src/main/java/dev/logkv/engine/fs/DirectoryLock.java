@@ -12,48 +12,50 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive lock of a directory. Three things make it, because none is enough:
+ * The exclusive lock that allows only one writer per store directory. It combines three mechanisms,
+ * because none is sufficient alone:
  *
  * <ol>
- *   <li>The operating system's lock on the lock file, which ends with the process. But POSIX drops
- *       it when the process closes <em>any</em> channel on that file: a program that copies the
- *       directory of its own store does.
- *   <li>The name of the holder in the file. Whoever gets the system's lock is refused all the same
- *       while that process runs. The holder finds its name gone, or the file, if somebody came in
- *       nevertheless (from another machine or container, or after the file was deleted): see {@link
- *       #check}.
- *   <li>A registry of this process, because neither tells two users in one JVM from each other.
+ *   <li>An OS lock on the lock file, which ends with the process. POSIX also drops it when the
+ *       process closes <em>any</em> channel on that file, as happens when a program copies its own
+ *       store's directory.
+ *   <li>The holder's identity, written into the file. A process that gets the OS lock is still
+ *       rejected while the named process runs. If it gets in anyway (from another machine or
+ *       container, or after the file was deleted), {@link #check} shows the old holder that its
+ *       line or the file is gone.
+ *   <li>An in-process registry, because the other two cannot distinguish users within one JVM.
  * </ol>
  *
- * <p>A lock file can have names in several directories, since a copy may consist of links. Only one
- * directory may use it then, so every other one gets a file of its own: made aside, locked, and
- * renamed while it is locked. Whoever has locked a file looks again whether its name still leads
- * there.
+ * <p>A copy made of hard links shares the lock file with the original. Only one directory may use
+ * that file. Each of the others creates a new one under a temporary name, locks it, and renames it
+ * while it is locked. After locking a file, a process therefore rechecks that the name still refers
+ * to it.
  */
 final class DirectoryLock {
 
-    /** Under which name a new lock file is made; who has locked that may rename it. */
+    /** The temporary name of a new lock file. Only the process that has locked it may rename it. */
     static final String UNFINISHED = Directory.LOCK_FILE + ".new";
 
     /**
-     * Who holds a file only to replace it, or has not written its name yet, is done soon: within a
-     * second even if the machine is busy. Everybody else is named, and refused at once.
+     * Attempts to take the lock. A process that is only replacing the file, or has not written its
+     * identity yet, finishes within a second even on a busy machine. Any other holder is named in
+     * the file, and the first attempt fails immediately.
      */
     private static final int LOOKS = 200;
 
     private static final long LOOK_NANOS = 5_000_000;
 
     /**
-     * For so long a look is good enough to write after it. Whoever comes in has to open the files
-     * of the store before he can be harmed, and a thread may be stopped for longer than this
-     * between a look and the write.
+     * How long a successful check stays valid for writes. A new holder has to open the store's
+     * files before it can be harmed, and a thread can be paused for longer than this between a
+     * check and its write anyway.
      */
     private static final long LATELY_NANOS = 100_000;
 
     /**
-     * The directories that this process holds, each by the file system's own number, or where it
-     * has none by its real path: a bind mount gives a second real path to the same directory, and a
-     * directory that is moved gives its path to another.
+     * The directories that this process has locked, by inode, or by real path where there are no
+     * inodes. Paths are unreliable: a bind mount gives a directory a second real path, and a moved
+     * directory's path can be reused.
      */
     private static final Map<Object, DirectoryLock> HELD = new HashMap<>();
 
@@ -62,10 +64,10 @@ final class DirectoryLock {
     private final Object key;
     private final LockFile file;
 
-    /** What the file says as long as nobody else has taken it. */
+    /** The expected content of the lock file while this process holds it. */
     private final String line;
 
-    /** When this was last found to be held; long ago if it was found to be lost since. */
+    /** The time of the last successful check; set to an expired time if a later check failed. */
     private volatile long heldNanos;
 
     /** Identifies the file where there are no inodes. */
@@ -81,7 +83,7 @@ final class DirectoryLock {
         this.heldNanos = System.nanoTime();
     }
 
-    /** The directory that is to be locked. */
+    /** The directory to lock. */
     private record Place(Path given, Path real, @Nullable Inode inode) {
 
         Object key() {
@@ -99,7 +101,7 @@ final class DirectoryLock {
     }
 
     /**
-     * @throws LogKVException.Locked if somebody holds it, with who that is
+     * @throws LogKVException.Locked if the directory is already locked; names the holder
      */
     static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();
@@ -114,10 +116,10 @@ final class DirectoryLock {
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }
-        throw place.refusal(null); // somebody was stopped while he took it, or many try at once
+        throw place.refusal(null); // the holder was paused while locking, or contention is high
     }
 
-    /** Returns null if it pays to look again, which it does not at the last time. */
+    /** Tries once to take the lock. Returns null if a retry may succeed. */
     private static @Nullable DirectoryLock attempt(Place place, boolean last) throws IOException {
         if (HELD.containsKey(place.key())) {
             throw new LogKVException.Locked(place.given, "by this process");
@@ -149,7 +151,7 @@ final class DirectoryLock {
         boolean isLinked = present != null && present.links() > 1;
         Holder holder = Holder.parse(readable(file));
         if (taken == LockFile.Taken.NOW) {
-            // Windows never drops the lock of a running process, so there the name is a copy's.
+            // Windows never drops a running process's lock, so there the line must be a copied one.
             if (holder != null
                     && place.inode != null
                     && !holder.isElsewhere(place.inode)
@@ -170,7 +172,7 @@ final class DirectoryLock {
         return null;
     }
 
-    /** Makes a lock file for one directory alone, in place of the one that is there, if any. */
+    /** Creates a private lock file for this directory, replacing any existing one. */
     private static @Nullable DirectoryLock makeOwn(Place place, @Nullable Inode replaced)
             throws IOException {
         Path unfinished = place.real.resolve(UNFINISHED);
@@ -196,7 +198,7 @@ final class DirectoryLock {
         }
     }
 
-    /** Writes the name of this process into a file that it has locked. */
+    /** Writes this process's identity into a file that it has locked. */
     private static DirectoryLock named(Place place, LockFile file, Path path) throws IOException {
         if (place.inode != null) {
             place.inode.own(path);
@@ -204,12 +206,14 @@ final class DirectoryLock {
         try {
             file.write(Holder.current(place.inode).line());
         } catch (IOException e) {
-            // A full device: the lock is ours, only unnamed.
+            // The disk is full. The lock is still held, but does not name its holder.
         }
         return new DirectoryLock(place, file, file.text());
     }
 
-    /** Who holds a file whose text cannot be read is not known; that it is held, is. */
+    /**
+     * Returns the file's text, or an empty string, meaning an unknown holder, if it is unreadable.
+     */
     private static String readable(LockFile file) {
         try {
             return file.text();
@@ -219,8 +223,8 @@ final class DirectoryLock {
     }
 
     /**
-     * Returns who has locked a directory at present, in words, or null if nobody has, as far as can
-     * be known without taking the lock.
+     * Returns a description of the directory's current lock holder, or null if none can be detected
+     * without taking the lock.
      */
     static @Nullable String holderOf(Path directory) throws IOException {
         Path real = directory.toRealPath();
@@ -242,7 +246,7 @@ final class DirectoryLock {
         }
     }
 
-    /** Returns whether a file is the lock of a directory that this process holds. */
+    /** Returns whether a file is the lock file of a directory that this process has locked. */
     static boolean isHeld(@Nullable Inode file) {
         synchronized (HELD) {
             return HELD.values().stream().anyMatch(lock -> lock.file.is(file));
@@ -250,13 +254,13 @@ final class DirectoryLock {
     }
 
     /**
-     * Checks that the directory is still this process's.
+     * Checks that this process still holds the lock.
      *
-     * <p>Asked after bytes were forced, the answer is certain: somebody who comes in writes his
-     * name before he reads the store, so either he has found those bytes or his name is found here.
-     * Asked before a change, it keeps this process from damaging what has become somebody else's.
+     * <p>A check after an fsync is conclusive. A new holder writes its identity before it reads the
+     * store, so either it sees the synced bytes or this check sees its identity. A check before a
+     * modification keeps this process from corrupting a store that it no longer owns.
      *
-     * @throws IOException if it is not, with who has it
+     * @throws IOException if the lock was lost; the message names the new holder
      */
     void check() throws IOException {
         long now = System.nanoTime();
@@ -271,17 +275,15 @@ final class DirectoryLock {
         heldNanos = now;
     }
 
-    /**
-     * Returns whether any thread may ask for a {@link #check}, and not only those of the engine.
-     */
+    /** Returns whether {@link #check} may be called on any thread, not only on engine threads. */
     boolean isForAnyThread() {
         return file.isForAnyThread();
     }
 
     /**
-     * As {@link #check}, unless that was done just now. A group of synced writes follows the force
-     * of the one before, and is written in two parts if it crosses a page: one look, after its
-     * force, does for all of that.
+     * Calls {@link #check} unless a check has just succeeded. A group commit follows the previous
+     * group's fsync, and takes two writes if it crosses a page boundary. One check per fsync covers
+     * all of them.
      */
     void checkLately() throws IOException {
         if (System.nanoTime() - heldNanos >= LATELY_NANOS) {
@@ -289,7 +291,7 @@ final class DirectoryLock {
         }
     }
 
-    /** A directory that was moved has taken the file with it. */
+    /** Returns whether the lock file is still in place; true if it moved with its directory. */
     private boolean isFileInPlace() throws IOException {
         try {
             if (inode == null) {
@@ -298,11 +300,11 @@ final class DirectoryLock {
             }
             return file.isAt(directory.resolve(Directory.LOCK_FILE)) || !inode.isAt(directory);
         } catch (AccessDeniedException e) {
-            return true; // nothing is known against it
+            return true; // no evidence that it was replaced
         }
     }
 
-    /** Returns who is named in the file that has taken the place of this one, if there is any. */
+    /** Returns the holder named in the file that has replaced the lock file, or null. */
     private @Nullable Holder successor() throws IOException {
         synchronized (HELD) {
             Path path = directory.resolve(Directory.LOCK_FILE);
@@ -310,7 +312,7 @@ final class DirectoryLock {
                 return null;
             }
             try (LockFile other = LockFile.open(path)) {
-                other.tryLock(); // by which it is known whether it may be closed
+                other.tryLock(); // determines whether it is safe to close
                 return Holder.parse(readable(other));
             }
         }
@@ -326,12 +328,12 @@ final class DirectoryLock {
                                 : "it was opened by " + holder.words()));
     }
 
-    /** Lets go. Not to be called twice. */
+    /** Releases the lock. Must be called only once. */
     void release() throws IOException {
         synchronized (HELD) {
             try (file) {
                 if (file.text().equals(line)) {
-                    file.write(""); // so that nobody ever reads an old holder's name
+                    file.write(""); // leave no stale holder in the file
                 }
             } finally {
                 HELD.remove(key);

@@ -27,7 +27,10 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A directory on disk. */
+/**
+ * A {@link Directory} in the operating system's file system. Before each modification it checks
+ * that the directory has not been moved and that its lock, if taken, is still held.
+ */
 final class DiskDirectory implements Directory {
 
     private static final Set<OpenOption> OPEN =
@@ -39,7 +42,7 @@ final class DiskDirectory implements Directory {
                     StandardOpenOption.WRITE,
                     StandardOpenOption.CREATE_NEW);
 
-    /** The named lock that shows {@link #hasWriter} a writer. Between processes: never rename. */
+    /** The named lock that {@link #hasWriter} probes. Shared between processes: never rename. */
     private static final String WRITER = "LOCK";
 
     /** A writer excludes readers while it renames a file and syncs a page, seldom for longer. */
@@ -52,7 +55,7 @@ final class DiskDirectory implements Directory {
 
     private final Path path;
 
-    /** Null where the file system has no such. */
+    /** Null if the file system has no inodes. */
     private final @Nullable Inode inode;
 
     private final Set<OpenOption> options;
@@ -155,7 +158,10 @@ final class DiskDirectory implements Directory {
         return new GuardedFile(opened, this);
     }
 
-    /** {@inheritDoc} Only Linux promises what is needed; elsewhere a force does more. */
+    /**
+     * {@inheritDoc} Supported only on Linux; elsewhere {@code O_DSYNC} guarantees less than a full
+     * fsync.
+     */
     @Override
     public @Nullable SyncedOutput openSynced(String name) throws IOException {
         DirectoryLock held = lock;
@@ -164,7 +170,7 @@ final class DiskDirectory implements Directory {
         }
         FullDevice.prepare();
         Path file = resolveToChange(name);
-        return Files.exists(file) ? new SyncedFile(this, file) : null; // or it would be created
+        return Files.exists(file) ? new SyncedFile(this, file) : null; // never create the file
     }
 
     @Override
@@ -203,7 +209,7 @@ final class DiskDirectory implements Directory {
         } catch (FileAlreadyExistsException | NoSuchFileException e) {
             throw e;
         } catch (FileSystemException | UnsupportedOperationException e) {
-            return false; // another device, or too many names
+            return false; // another file system, or too many links
         }
     }
 
@@ -231,9 +237,8 @@ final class DiskDirectory implements Directory {
     /**
      * {@inheritDoc}
      *
-     * <p>Through {@link File}, which asks the kernel about the path. A {@link
-     * java.nio.file.FileStore} looks for it in the table of mounts first, which some root
-     * directories lack.
+     * <p>Uses {@link File}, which queries the kernel by path. A {@link java.nio.file.FileStore}
+     * first searches the mount table, which is missing under some root directories.
      */
     @Override
     public long freeBytes() throws IOException {
@@ -263,7 +268,7 @@ final class DiskDirectory implements Directory {
         return memoryOfProcess();
     }
 
-    /** Returns what the machine has, or what a container allows. */
+    /** Returns the machine's memory or the container's limit, in bytes. */
     static long memoryOfProcess() {
         return Math.min(
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
@@ -312,7 +317,7 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    /** {@inheritDoc} Where the file cannot be had, a file that might be read is not used again. */
+    /** {@inheritDoc} An I/O error counts as a possible reader, so the file is not recycled. */
     @Override
     public @Nullable Exclusion exclude() {
         try {
@@ -352,7 +357,7 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    /** See {@link DirectoryLock#check}. Nothing is said of a directory that nobody has locked. */
+    /** Calls {@link DirectoryLock#check} if this object has locked the directory. */
     void checkHeld() throws IOException {
         DirectoryLock held = lock;
         if (held != null) {
@@ -360,7 +365,7 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    /** As above, before a file is written to: see {@link DirectoryLock#checkLately}. */
+    /** Like {@link #checkHeld}, for use before a write; see {@link DirectoryLock#checkLately}. */
     void checkHeldLately() throws IOException {
         DirectoryLock held = lock;
         if (held != null) {
@@ -369,8 +374,8 @@ final class DiskDirectory implements Directory {
     }
 
     /**
-     * Files are found by the directory's name, and its lock goes with the directory. If it is moved
-     * while it is open, another one may get that name, with files of the same names in it.
+     * Checks that the directory has not been moved. Files are resolved by path, but the lock moves
+     * with the directory. Another directory with the same file names could take over the path.
      */
     private void checkInPlace() throws IOException {
         if (inode != null && !inode.isAt(path)) {
@@ -378,21 +383,24 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    /** As below, if this directory is where it was, and still this process's. */
+    /** Resolves a name after checking that the directory is in place and its lock is not lost. */
     private Path resolveToChange(String name) throws IOException {
         Path file = resolveInPlace(name);
         checkHeld();
         return file;
     }
 
-    /** As below, if this directory is where it was. */
+    /** Resolves a name after checking that the directory is in place. */
     private Path resolveInPlace(String name) throws IOException {
         Path file = resolve(name);
         checkInPlace();
         return file;
     }
 
-    /** Refuses what is not in this directory, and the lock file: to close it would unlock it. */
+    /**
+     * Resolves a name. Rejects paths outside this directory, and the lock files, because closing
+     * one would drop its locks.
+     */
     private Path resolve(String name) {
         Path file = path.resolve(name);
         if (name.equals(LOCK_FILE)

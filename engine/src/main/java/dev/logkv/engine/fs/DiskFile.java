@@ -9,26 +9,26 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import org.jspecify.annotations.Nullable;
 
-/** An open file on disk. */
+/** A {@link StoreFile} backed by a {@link FileChannel}. */
 final class DiskFile implements StoreFile {
 
     /**
-     * Most bytes on the heap in one system call. The JDK copies them through a direct buffer of the
-     * size of the call, which it keeps for the thread.
+     * Maximum heap bytes per system call. The JDK copies them through a direct buffer of that size,
+     * which it caches per thread.
      */
     private static final int HEAP_CALL_BYTES_MAX = 1 << 20;
 
-    /** What is less is forced as it is mapped. */
+    /** Smaller ranges are not unloaded before an fsync. */
     private static final long UNLOAD_BYTES_MIN = 128 << 10;
 
     /**
-     * On Linux a force of the channel writes every page that is dirty, whoever made it so. Other
-     * systems promise nothing for what was stored through a mapping, and neither does {@link
-     * FileChannel#force}: macOS is asked for F_FULLFSYNC, Windows for FlushFileBuffers.
+     * Whether this is Linux, where an fsync writes all dirty pages of a file, including those
+     * written through mappings. Other systems do not guarantee that, and neither does {@link
+     * FileChannel#force}, which uses F_FULLFSYNC on macOS and FlushFileBuffers on Windows.
      */
     static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
-    /** Allocated when a file is, for whoever only reads does not need them. */
+    /** A lazily allocated buffer of zeros; read-only stores never need it. */
     private static final class Zeros {
         static final MemorySegment BYTES = Arena.global().allocate(CALL_BYTES).asReadOnly();
     }
@@ -45,7 +45,7 @@ final class DiskFile implements StoreFile {
     }
 
     /**
-     * @param isMappingForced whether a force of the channel covers what was stored through mappings
+     * @param isMappingForced whether an fsync of the channel covers mmap writes
      */
     DiskFile(String name, FileChannel channel, boolean isMappingForced) {
         this(name, channel, isMappingForced, null);
@@ -84,8 +84,8 @@ final class DiskFile implements StoreFile {
     /**
      * {@inheritDoc}
      *
-     * <p>Writes zeros: to set the length alone would leave a sparse file, and a full device would
-     * then fault in the middle of a mapped store.
+     * <p>Setting only the length would leave a sparse file, in which an mmap write faults when the
+     * disk is full.
      */
     @Override
     public void allocate(long from, long to) throws IOException {
@@ -153,14 +153,13 @@ final class DiskFile implements StoreFile {
     /**
      * {@inheritDoc}
      *
-     * <p>Where the channel does not do it, the mapping is forced first. On macOS that brings its
-     * pages to the device, and the channel then has the device empty its own cache.
+     * <p>Where an fsync does not cover mmap writes, the mapping is synced first. On macOS that
+     * sends its pages to the disk, and the channel's sync then flushes the disk's cache.
      *
-     * <p>Where the channel does it, the kernel makes each page read-only before it writes it, in
-     * the page tables of all processors, and waits for every one that runs a thread of this
-     * process: with one busy thread beside it, to force 64 MiB takes ten times as long. What is in
-     * no page table needs none of that, so the pages are taken out of them first, all at once. They
-     * stay in the page cache, and come back when they are touched.
+     * <p>Where it does, the kernel write-protects each mapped page before writing it, and waits for
+     * every processor that runs a thread of this process (a TLB shootdown). A single busy thread
+     * makes a large fsync many times slower. So a large range is first removed from the page tables
+     * in one step. Its pages stay in the page cache and are mapped again on access.
      */
     @Override
     public void force(MemorySegment stored) throws IOException {
@@ -176,8 +175,8 @@ final class DiskFile implements StoreFile {
     public void unload(MemorySegment mapping) {
         try {
             mapping.unload();
-        } catch (Exception e) { // declared by nobody, but thrown: of pages that are locked
-            // they stay where they are
+        } catch (Exception e) { // undeclared, but thrown for locked pages
+            // The pages stay mapped.
         }
     }
 

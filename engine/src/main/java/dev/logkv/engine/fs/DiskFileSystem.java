@@ -16,7 +16,7 @@ import java.util.Deque;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The file system of the operating system, through {@link FileChannel}. */
+/** The operating system's file system, accessed through {@link FileChannel}. */
 public final class DiskFileSystem implements FileSystem {
 
     /** {@inheritDoc} */
@@ -55,7 +55,7 @@ public final class DiskFileSystem implements FileSystem {
                 });
     }
 
-    /** What such a link should lead to may only be absent, like a device that is not mounted. */
+    /** Rejects a dangling symbolic link on the path: its target may be an unmounted disk. */
     private static void refuseDangling(Path absolute) throws IOException {
         for (Path path = absolute; path != null && !Files.exists(path); path = path.getParent()) {
             if (Files.isSymbolicLink(path) && !leadsSomewhere(path)) {
@@ -67,7 +67,7 @@ public final class DiskFileSystem implements FileSystem {
         }
     }
 
-    /** Fails if we are not allowed to see what a link leads to, or if it leads round and round. */
+    /** Returns whether a link's target exists. Throws if access is denied or the link is a loop. */
     private static boolean leadsSomewhere(Path link) throws IOException {
         try {
             return link.toRealPath().isAbsolute();
@@ -103,7 +103,7 @@ public final class DiskFileSystem implements FileSystem {
         return FileFailure.explained(path, () -> resolve(path.toAbsolutePath()));
     }
 
-    /** As the operating system does, one name after the other: what ".." is depends on links. */
+    /** Resolves one path element at a time like the OS, since ".." depends on symbolic links. */
     private static Path resolve(Path absolute) throws IOException {
         try {
             return absolute.toRealPath();
@@ -115,7 +115,7 @@ public final class DiskFileSystem implements FileSystem {
             if (Files.isSymbolicLink(absolute)) {
                 return resolve(resolve(parent).resolve(Files.readSymbolicLink(absolute)));
             }
-            // The operating system knows no ".." after a missing directory, but Java users do.
+            // The OS rejects ".." after a missing directory, but Java users expect it to work.
             Path resolved = resolve(parent).resolve(absolute.getFileName()).normalize();
             return Files.exists(resolved) ? resolved.toRealPath() : resolved;
         }
@@ -137,17 +137,17 @@ public final class DiskFileSystem implements FileSystem {
         return inode == null ? 0 : inode.number();
     }
 
-    /** Returns which process has a store open to write to it, in words, or null if none has. */
+    /** Returns a description of the process that has a store open for writing, or null if none. */
     public @Nullable String writerOf(Path store) throws IOException {
         return DirectoryLock.holderOf(store);
     }
 
     /**
-     * Opens a single file for reading, whatever directory it is in, without a lock.
+     * Opens a single file in any directory for reading, without a lock.
      *
-     * @throws java.nio.file.NoSuchFileException if there is none
-     * @throws IOException if it is the lock file of a directory that this process has locked: to
-     *     close it again would unlock the directory
+     * @throws java.nio.file.NoSuchFileException if the file does not exist
+     * @throws IOException if it is the lock file of a directory that this process has locked,
+     *     because closing it would drop the lock
      */
     public StoreFile openForReading(Path path) throws IOException {
         if (DirectoryLock.isHeld(Inode.ifLeadsTo(path))) {
@@ -162,12 +162,11 @@ public final class DiskFileSystem implements FileSystem {
     }
 
     /**
-     * Creates what is missing from the top down, and makes each level durable before the next one
-     * is created in it. So whenever a directory exists, all above it are durable, and a process
-     * that died half-way leaves one link in doubt: the deepest one, which is made durable here
-     * although it exists.
+     * Creates the missing directories from the top down, making each durable before creating the
+     * next. So all ancestors of an existing directory are durable. A crash can leave only the
+     * deepest existing directory unsynced, which is why that one is synced again first.
      *
-     * @param like to whom those belong that root creates; null for that of the directory around
+     * @param like supplies the owner of directories that root creates; null for the parent's owner
      */
     private static void createDirectories(Path path, @Nullable Inode like) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
@@ -187,7 +186,7 @@ public final class DiskFileSystem implements FileSystem {
                     owner.own(directory);
                 }
             } catch (FileAlreadyExistsException e) {
-                // Somebody else creates the same directories at the same time.
+                // Another thread or process is creating the same directories.
             }
             sync(directory);
             syncLink(directory);
@@ -203,15 +202,16 @@ public final class DiskFileSystem implements FileSystem {
     }
 
     /**
-     * Returns what to force for the entry of a directory in its parent: the parent.
+     * Returns the directory to fsync to make a directory's entry durable, normally its parent.
      *
-     * <p>Not where the parent is on another device, which may be read-only or refuse to be forced:
-     * the directory is a mount point then, and no such was created here. A parent that may be
-     * written to but not read cannot be opened. There the directory itself has to do: the journals
-     * of ext4, XFS and Btrfs make a new or renamed directory durable together with its entry.
+     * <p>If the parent is on another file system, the directory is a mount point. It was not
+     * created here and needs no sync, and the parent may be read-only or reject one. If the parent
+     * is writable but not readable, it cannot be opened, so the directory itself is synced. The
+     * journals of ext4, XFS and Btrfs make a new or renamed directory durable together with its
+     * entry.
      *
-     * @param isReadable whether this process may open a directory
-     * @return null if nothing need be forced, or nothing can be
+     * @param isReadable tests whether this process may open a directory
+     * @return null if no sync is needed or possible
      */
     static @Nullable Path keeperOfLink(Path directory, Predicate<Path> isReadable)
             throws IOException {
@@ -240,7 +240,7 @@ public final class DiskFileSystem implements FileSystem {
         }
     }
 
-    /** Attributes that keep everybody but the owner out, where the file system knows such. */
+    /** Returns owner-only permissions as file attributes, or none on a non-POSIX file system. */
     static FileAttribute<?>[] ownerOnly(Path path, String permissions) {
         return isPosix(path)
                 ? new FileAttribute<?>[] {

@@ -10,30 +10,29 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why a call for a file has failed: on which path, what is in the way, and what would
- * help. Java's exceptions have a path for a message, and leave the rest to the names of their
- * classes.
+ * Rewrites file system exceptions so that the message gives the path, the cause and a remedy. The
+ * JDK's messages often contain only the path and leave the cause to the class name.
  */
 public final class FileFailure {
 
-    /** A call for files. */
+    /** A file system operation. */
     interface Call<T extends @Nullable Object> {
         T run() throws IOException;
     }
 
     private FileFailure() {}
 
-    /** Returns whether a call has failed because there is no such file, and nothing else. */
+    /** Returns whether a failure means only that a file does not exist. */
     public static boolean isMissing(Throwable failure) {
         return failure instanceof NoSuchFileException;
     }
 
-    /** Returns a failure of that kind. */
+    /** Returns an exception for which {@link #isMissing} is true. */
     public static IOException missing(Path path, String reason) {
         return new NoSuchFileException(path.toString(), null, reason);
     }
 
-    /** Makes a call, and explains its failure. */
+    /** Runs an operation and improves the message of its exception. */
     static <T extends @Nullable Object> T explained(Path path, Call<T> call) throws IOException {
         try {
             return call.run();
@@ -43,9 +42,10 @@ public final class FileFailure {
     }
 
     /**
-     * Returns a failure of the same kind whose message explains it, or the same one if that does.
+     * Returns an exception of the same kind with a better message, or the original if there is none
+     * to give.
      *
-     * @param path what the call was for; is told if the failure has no path itself
+     * @param path the operation's path, used if the exception has none
      */
     static IOException explained(Path path, IOException failure) {
         if (failure instanceof FileSystemException named) {
@@ -56,7 +56,7 @@ public final class FileFailure {
                 : failure;
     }
 
-    /** As above, of a failure that has a path. */
+    /** Improves the message of an exception that has a path, keeping its kind. */
     public static FileSystemException explained(FileSystemException failure) {
         String file = failure.getFile();
         String other = failure.getOtherFile();
@@ -86,7 +86,7 @@ public final class FileFailure {
                 : "there is no directory " + directory + "; create it first";
     }
 
-    /** Returns the operating system's reason with what would help, or null if nothing is known. */
+    /** Returns the OS's reason with a remedy, or null if none is known. */
     private static @Nullable String help(FileSystemException failure) {
         String reason = String.valueOf(failure.getReason());
         if (FullDevice.isReasonOf(failure)) {
@@ -99,7 +99,7 @@ public final class FileFailure {
         };
     }
 
-    /** What the system says stays in it: that is how a full device is known. */
+    /** Keeps the OS's text in the message, because {@link FullDevice} matches it. */
     private static String full(IOException failure) {
         String reason =
                 failure instanceof FileSystemException named

@@ -7,18 +7,21 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a file from its beginning to its end through a buffer, and checksums what passes through,
- * section by section. What was reserved lies in one piece in the buffer and is written in place.
+ * A buffered sequential file writer that computes a CRC32C per section. Callers can reserve a
+ * contiguous part of the buffer and encode into it in place.
  *
- * <p>A long file is written in calls of {@link StoreFile#CALL_BYTES} that begin at multiples of
- * that. Engine threads only; for one thread.
+ * <p>A large file is written in aligned chunks of {@link StoreFile#CALL_BYTES}. Not thread-safe;
+ * engine threads only.
  */
 public final class FileOutput implements AutoCloseable {
 
-    /** Most that can be reserved at a time, and the whole buffer of a short file. */
+    /** The largest reservation, which is also the buffer size for a small file. */
     public static final int RESERVED_BYTES_MAX = 1 << 20;
 
-    /** The buffer of a long one: whenever something cannot be reserved a call is complete. */
+    /**
+     * The buffer size for a large file. If a reservation does not fit, a full chunk is ready to
+     * write.
+     */
     private static final int BUFFER_BYTES_MAX = StoreFile.CALL_BYTES + RESERVED_BYTES_MAX;
 
     private final StoreFile file;
@@ -27,12 +30,12 @@ public final class FileOutput implements AutoCloseable {
     private ByteBuffer view = buffer.asByteBuffer();
     private final CRC32C crc = new CRC32C();
 
-    /** How much of the file was written, and how much of the buffer is filled. */
+    /** Bytes written to the file, and bytes in the buffer. */
     private long written;
 
     private int filled;
 
-    /** Where the section began in the file, and from where in the buffer it has no checksum yet. */
+    /** The section's offset in the file, and the buffer offset of its first unchecksummed byte. */
     private long sectionStart;
 
     private int unchecked;
@@ -41,19 +44,19 @@ public final class FileOutput implements AutoCloseable {
         this.file = file;
     }
 
-    /** Returns where in the file the next byte goes. */
+    /** Returns the file offset of the next byte. */
     public long position() {
         return written + filled;
     }
 
-    /** Begins a section here. */
+    /** Starts a new section at the current position. */
     public void startSection() {
         sectionStart = position();
         unchecked = filled;
         crc.reset();
     }
 
-    /** Returns how long the section is so far, in bytes. */
+    /** Returns the section's length so far, in bytes. */
     public long sectionBytes() {
         return position() - sectionStart;
     }
@@ -65,27 +68,27 @@ public final class FileOutput implements AutoCloseable {
     }
 
     /**
-     * Returns where the section begins in the {@linkplain #buffer buffer}; negative if a part of it
-     * was written already. Nothing of it has a checksum yet.
+     * Returns the section's offset in the {@linkplain #buffer buffer}, which is negative if part of
+     * it was already written. Call this before the section is checksummed.
      */
     public long sectionInBuffer() {
         return sectionStart - written;
     }
 
-    /** Shortens the section, which is in the buffer and has no checksum yet. */
+    /** Truncates the section, which must be entirely in the buffer and not yet checksummed. */
     public void shortenSection(int bytes) {
         filled = (int) sectionInBuffer() + bytes;
     }
 
-    /** Returns the buffer, which is another one when something was reserved or added. */
+    /** Returns the buffer. {@link #reserve} and {@link #append} may replace it. */
     public MemorySegment buffer() {
         return buffer;
     }
 
     /**
-     * Makes room in the buffer for some bytes, at most {@value #RESERVED_BYTES_MAX}.
+     * Reserves up to {@value #RESERVED_BYTES_MAX} contiguous bytes in the buffer.
      *
-     * @return where in the buffer they go; {@link #advance} says that they are there
+     * @return their offset in the buffer; call {@link #advance} after filling them
      */
     public int reserve(int bytes) throws IOException {
         if (bytes > buffer.byteSize() - filled) {
@@ -94,7 +97,7 @@ public final class FileOutput implements AutoCloseable {
         return filled;
     }
 
-    /** Leaves room for as much as can be reserved. */
+    /** Makes room for the largest reservation. */
     private void makeRoom() throws IOException {
         if (buffer.byteSize() < BUFFER_BYTES_MAX) {
             MemorySegment longer = arena.allocate(BUFFER_BYTES_MAX);
@@ -111,7 +114,7 @@ public final class FileOutput implements AutoCloseable {
         filled += bytes;
     }
 
-    /** Adds bytes, as many as there may be. */
+    /** Appends any number of bytes. */
     public void append(MemorySegment source, long from, long length) throws IOException {
         long done = 0;
         while (done < length) {
@@ -125,7 +128,7 @@ public final class FileOutput implements AutoCloseable {
         }
     }
 
-    /** Adds zeros up to a multiple of some bytes. */
+    /** Appends zeros up to the next multiple of {@code alignment}, a power of two. */
     public void pad(int alignment) throws IOException {
         int bytes = (int) (-position() & alignment - 1);
         int at = reserve(bytes);
@@ -133,7 +136,7 @@ public final class FileOutput implements AutoCloseable {
         advance(bytes);
     }
 
-    /** Writes what is in the buffer. Nothing comes after it. */
+    /** Writes the buffered bytes. Nothing may be appended afterwards. */
     public void flush() throws IOException {
         write(filled);
     }

@@ -9,10 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a mapped file from a later one of the same name, without keeping it open.
+ * Distinguishes a mapped file from a later one with the same name, without keeping it open.
  *
- * @param key unique while the file is mapped; its creation time where there are no file keys
- * @param modifiedNanos when it was last written; 0 where that is not recorded
+ * @param key the file key, unique while the file is mapped; the creation time where there are no
+ *     file keys
+ * @param modifiedNanos the last modification time, or 0 if that is not recorded
  */
 public record FileStamp(Object key, long modifiedNanos) {
 

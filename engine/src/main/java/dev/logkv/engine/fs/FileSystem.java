@@ -6,32 +6,33 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only door to files. {@link DiskFileSystem} is the real one; the test kit has one that
- * remembers every operation and can crash between any two of them.
+ * The engine's only access to files. {@link DiskFileSystem} is the real implementation. The test
+ * kit has one that records every operation and can simulate a crash between any two.
  */
 public interface FileSystem {
 
     /**
-     * Opens a directory, and creates it with its parents, readable by its owner only, when it does
-     * not exist. A directory that was created is durable when this returns.
+     * Opens a directory. If it does not exist, it is created with its parents, accessible only to
+     * its owner, and is durable when this returns.
      */
     Directory openDirectory(Path path) throws IOException;
 
     /**
-     * As above. What root creates belongs to whom another directory belongs, and otherwise to whom
-     * the directory around it does: a store that root makes is one that its owner can open.
+     * Like {@link #openDirectory(Path)}, with a choice of owner. Directories that root creates get
+     * the owner of {@code like}, or else that of their parent, so that this user can open the
+     * store.
      *
-     * @param like the other directory, or null for none
+     * @param like the directory whose owner to use, or null
      */
     default Directory openDirectory(Path path, @Nullable Directory like) throws IOException {
         return openDirectory(path);
     }
 
     /**
-     * Opens a directory that exists, to look at its files only. The right to read is enough, and
-     * the medium may be read-only.
+     * Opens an existing directory read-only. It needs only read permission and works on read-only
+     * media.
      *
-     * @throws java.nio.file.NoSuchFileException if there is none
+     * @throws java.nio.file.NoSuchFileException if the directory does not exist
      */
     default Directory openDirectoryForReading(Path path) throws IOException {
         if (!isDirectory(path)) {
@@ -41,21 +42,23 @@ public interface FileSystem {
     }
 
     /**
-     * Renames a directory atomically; there is none of the new name, and both are in one directory.
-     * Durable when this returns. Who has it open, goes on under the new name.
+     * Renames a directory atomically within its parent. The target must not exist. Durable when
+     * this returns. A process that has the directory open then has it under the new name.
      */
     void renameDirectory(Path from, Path to) throws IOException;
 
-    /** Deletes a directory that has no files but that of a lock; does nothing if there is none. */
+    /**
+     * Deletes a directory that contains nothing but lock files. Does nothing if it does not exist.
+     */
     void deleteDirectory(Path path) throws IOException;
 
     /**
-     * Returns what a path leads to, whatever links are on it, or would lead to if that were there.
-     * Creates nothing.
+     * Returns a path with all symbolic links resolved. The path need not exist, and nothing is
+     * created.
      */
     Path realPath(Path path) throws IOException;
 
-    /** Returns whether there is a directory; creates nothing. */
+    /** Returns whether a directory exists; creates nothing. */
     boolean isDirectory(Path path) throws IOException;
 
     /** Returns the name of this machine; empty for a file system that is not on a disk. */

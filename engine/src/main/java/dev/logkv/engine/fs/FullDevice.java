@@ -9,16 +9,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a full device, or a quota that is used up, from a device that fails. Java has no error
- * numbers, only the operating system's message, which may be in any language. So Linux is asked for
- * it, by a write to {@code /dev/full}.
+ * Distinguishes a full disk or an exhausted quota from other I/O errors. Java does not expose
+ * errno, only the OS's message, which may be localized. On Linux the local text is obtained by
+ * writing to {@code /dev/full}.
  */
 public final class FullDevice {
 
-    /** What Linux and macOS say in English. */
+    /** The English ENOSPC message of Linux and macOS. */
     private static final String ENGLISH = "No space left on device";
 
-    /** In English: a used-up quota on Linux and macOS, and Windows' errors 112, 39 and 1295. */
+    /**
+     * English messages for an exceeded quota on Linux and macOS, and for Windows errors 112, 39 and
+     * 1295.
+     */
     private static final List<String> OTHERS =
             List.of(
                     "Disk quota exceeded",
@@ -37,22 +40,22 @@ public final class FullDevice {
             return ENGLISH;
         } catch (IOException e) {
             String message = e.getMessage();
-            // Another class says that there is no such device.
+            // A subclass means that /dev/full could not be opened.
             return e.getClass() == IOException.class && message != null ? message : ENGLISH;
         }
     }
 
     /**
-     * Asks the system for its message now, if nobody has yet, so that {@link #isReasonOf} can be
-     * called on any thread. Engine threads.
+     * Obtains the local message now, so that {@link #isReasonOf} can later be called on any thread.
+     * Engine threads only.
      */
     static void prepare() {
-        // That the class is there is all.
+        // Class initialization does the work.
     }
 
     /**
-     * Returns a failed write as {@link #isReasonOf} recognizes it, if the disk has no room for one.
-     * Only Linux can be asked for its message in the user's language.
+     * Wraps an unrecognized write error so that {@link #isReasonOf} accepts it, if the disk is
+     * nearly full. This is needed because only Linux provides its localized message.
      */
     static IOException recognized(IOException failure, Directory directory) throws IOException {
         boolean isUnknown =
@@ -64,7 +67,10 @@ public final class FullDevice {
                 : failure;
     }
 
-    /** Returns whether a call has failed because there is no space left. Engine threads. */
+    /**
+     * Returns whether a failure means that the disk is full. Engine threads only, until {@link
+     * #prepare} has been called.
+     */
     public static boolean isReasonOf(@Nullable Throwable failure) {
         String message = failure == null ? null : failure.getMessage();
         return message != null

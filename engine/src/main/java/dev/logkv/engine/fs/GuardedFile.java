@@ -5,9 +5,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A file of a locked directory, which is not changed once the lock is lost, and whose bytes are not
- * called durable then: see {@link DirectoryLock#check}. Stores into a mapping, and {@link #clear},
- * are not kept from anything; the next force fails.
+ * A file wrapper that fails writes and fsyncs once the directory's lock is lost; see {@link
+ * DirectoryLock#check}. Writes through a mapping and {@link #clear} are not checked, but the next
+ * fsync fails.
  */
 final class GuardedFile implements StoreFile {
 

@@ -12,19 +12,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has a directory open, as its lock file says: one line that people can read, with what tells
- * the process from every other one at its end.
+ * The identity of the process that holds a directory's lock, as stored in the lock file. It is one
+ * human-readable line that ends with fields that identify the process uniquely.
  *
  * <pre>
  * process 4711 since 2026-01-31T08:15:00Z, user ann, on host db1 (boot 5c0f..., pid:[4026531836], start 1234, directory 2049:131)
  * </pre>
  *
- * <p>On disk: releases read each other's lines. What is in parentheses may be missing.
+ * <p>On disk: releases read each other's lines. The part in parentheses is optional.
  *
- * @param words what comes before the parentheses, for people
- * @param since when the process was started, if the system says so
+ * @param words the human-readable part before the parentheses
+ * @param since the process's start time, if the OS reports it
  * @param mark see {@link ProcessTable}
- * @param directory see {@link Inode}; a lock file may be copied, or linked into another directory
+ * @param directory the locked directory's {@link Inode#name}, since a lock file may be copied or
+ *     hard-linked into another directory
  */
 record Holder(
         String words,
@@ -43,10 +44,10 @@ record Holder(
     private static final Pattern UNMARKED_DIRECTORY =
             Pattern.compile(", directory (\\S+)(?=, on host )");
 
-    /** The start of a process is computed from the time of the boot, which moves with the clock. */
+    /** Tolerance for start times, which derive from the boot time and so shift with the clock. */
     private static final Duration CLOCK_MOVES = Duration.ofSeconds(1);
 
-    /** This process, with no directory. Asked for once, because that reads many files. */
+    /** This process, without a directory. Computed once, because that reads many files. */
     private static final class Present {
         static final Holder HOLDER = ask();
 
@@ -79,7 +80,7 @@ record Holder(
                 directory == null ? null : directory.name());
     }
 
-    /** Reads a line; null if it is none, or not whole. */
+    /** Parses a line; returns null if it is empty, malformed or incomplete. */
     static @Nullable Holder parse(String line) {
         Matcher unmarked = UNMARKED_DIRECTORY.matcher(line.strip());
         String directory = unmarked.find() ? unmarked.group(1) : null;
@@ -112,28 +113,28 @@ record Holder(
         return words + (marked ? " (" + mark + ", directory " + directory + ")" : "") + "\n";
     }
 
-    /** Returns whether this names a directory, and another one. */
+    /** Returns whether this holder names a directory other than {@code here}. */
     boolean isElsewhere(@Nullable Inode here) {
         return directory != null && here != null && !directory.equals(here.name());
     }
 
     /**
-     * Returns whether this names a directory, and another one of the device that this file system
-     * is on, whose number may be another one on another machine or in another container.
+     * Like {@link #isElsewhere}, but compares only inode numbers. The same file system may have a
+     * different {@code st_dev} on another machine or in another container.
      */
     boolean isElsewhereOnDevice(@Nullable Inode here) {
         return directory != null && here != null && !directory.endsWith(":" + here.number());
     }
 
     /**
-     * Returns whether this is a process that runs now, and not the caller. A process of another
-     * machine, or of a PID namespace that is not the caller's, is not known to run.
+     * Returns whether this holder is a running process other than the current one. Returns false
+     * for a process on another machine or in another PID namespace, which cannot be observed.
      *
      * @param file the lock file
      */
     boolean isAnotherThatRuns(ProcessTable processes, @Nullable Inode file) {
         if (pid == ProcessHandle.current().pid()) {
-            return false; // whoever else had this number has ended
+            return false; // any earlier process with this pid has exited
         }
         if (mark != null) {
             return mark.equals(processes.mark(pid));
@@ -141,7 +142,7 @@ record Holder(
         return isStartedThen() && (!processes.isThere() || processes.mayHaveOpen(pid, file));
     }
 
-    /** Without a mark the host and the time have to do. */
+    /** Identifies the process by host and start time, for a line without a mark. */
     private boolean isStartedThen() {
         Optional<Instant> start =
                 ProcessHandle.of(pid)
@@ -153,7 +154,7 @@ record Holder(
                 && Duration.between(since, start.get()).abs().compareTo(CLOCK_MOVES) <= 0;
     }
 
-    /** Asks the kernel: a look-up by address can take seconds where the network is not set up. */
+    /** Asks the kernel, because a DNS lookup can take seconds on a misconfigured network. */
     private static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

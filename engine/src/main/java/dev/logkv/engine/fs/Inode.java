@@ -12,20 +12,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a POSIX file system knows of a file or directory, whatever its name.
+ * The POSIX identity, link count and owner of a file or directory.
  *
- * @param device number of the file system
- * @param number of the file in it
- * @param links how many names it has
- * @param user number of its owner
- * @param group number of its group
- * @param key device and number as Java has them, which is faster to ask for alone
+ * @param device the file system's number ({@code st_dev})
+ * @param number the inode number
+ * @param links the hard link count
+ * @param user the owner's uid
+ * @param group the gid
+ * @param key Java's file key for the same inode, which is cheaper to query alone
  */
 record Inode(long device, long number, int links, int user, int group, Object key) {
 
     private static final int ROOT = 0;
 
-    /** Asks the file system, links not followed; null where there are no such numbers. */
+    /**
+     * Reads a path's inode without following symbolic links; null if the platform has no inodes.
+     */
     static @Nullable Inode of(Path path) throws IOException {
         return read(path, LinkOption.NOFOLLOW_LINKS);
     }
@@ -45,7 +47,7 @@ record Inode(long device, long number, int links, int user, int group, Object ke
                 requireNonNull(unix.get("fileKey")));
     }
 
-    /** As above; null also if there is nothing of that name. */
+    /** Like {@link #of}, but also returns null if the path does not exist. */
     static @Nullable Inode ifThere(Path path) throws IOException {
         try {
             return of(path);
@@ -54,7 +56,7 @@ record Inode(long device, long number, int links, int user, int group, Object ke
         }
     }
 
-    /** Returns what a link leads to; null also if that is nothing. */
+    /** Like {@link #ifThere}, but follows symbolic links. */
     static @Nullable Inode ifLeadsTo(Path link) throws IOException {
         try {
             return read(link);
@@ -63,7 +65,7 @@ record Inode(long device, long number, int links, int user, int group, Object ke
         }
     }
 
-    /** Tells it from all others that are there now. */
+    /** Returns an identifier that is unique among the existing files. */
     String name() {
         return device + ":" + number;
     }
@@ -72,7 +74,7 @@ record Inode(long device, long number, int links, int user, int group, Object ke
         return other != null && other.device == device && other.number == number;
     }
 
-    /** Returns whether a name leads to this; links are not followed. */
+    /** Returns whether a path refers to this inode, without following symbolic links. */
     boolean isAt(Path path) throws IOException {
         try {
             return key.equals(
@@ -84,9 +86,9 @@ record Inode(long device, long number, int links, int user, int group, Object ke
     }
 
     /**
-     * Gives a file or directory that root has just made to whom this one belongs: an administrator
-     * who looks at a service's store must not lock the service out of it. Where root may not do
-     * that it is left as it is.
+     * Copies this inode's owner and group to a file or directory that root has just created.
+     * Otherwise an administrator who inspects a service's store could lock the service out. Does
+     * nothing if root lacks the permission.
      */
     void own(Path made) throws IOException {
         Inode present = of(made);
@@ -100,11 +102,11 @@ record Inode(long device, long number, int links, int user, int group, Object ke
             Files.setAttribute(made, "unix:gid", group, LinkOption.NOFOLLOW_LINKS);
             Files.setAttribute(made, "unix:uid", user, LinkOption.NOFOLLOW_LINKS);
         } catch (IOException e) {
-            // A root without the right to, as in some containers: whoever it serves is root too.
+            // Root cannot chown in some containers; the service then runs as root too.
         }
     }
 
-    /** Such a one was not just made: somebody has put a file of root's in its place. */
+    /** A hard-linked file was not just created: another of root's files was linked in its place. */
     private boolean isLinkedFile(Path path) {
         return links > 1 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS);
     }

@@ -17,24 +17,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open lock file, to be locked, read and written through what it has open.
+ * An open lock file. It is locked, read and written only through the descriptors that it holds.
  *
  * <p>POSIX drops a process's lock on a file when the process closes <em>any</em> descriptor of that
- * file. So nothing may be opened that this process has locked; see {@link DirectoryLock}, under
- * whose monitor all of this is called but for {@link #text}.
+ * file, so a file that this process has locked must not be opened again. All methods except {@link
+ * #text} are called under the registry monitor of {@link DirectoryLock}.
  */
 final class LockFile implements AutoCloseable {
 
-    /** More than any line takes, in bytes. */
+    /** Upper bound for the length of a holder's line, in bytes. */
     private static final int TEXT_BYTES_MAX = 1024;
 
     /**
-     * The byte that is locked, far after the text: on Windows nobody else can read what is locked.
-     * Between processes: never move it. Release 0.1.0 locks the whole file, and so this byte too.
+     * The locked byte, far after the text, because Windows blocks reads of a locked range. Shared
+     * between processes: never move it. Release 0.1.0 locks the whole file, including this byte.
      */
     private static final long LOCKED_BYTE = 1 << 30;
 
-    /** A link that somebody has put there would have root write to any file of the machine. */
+    /** Does not follow symbolic links: a planted link could make root overwrite any file. */
     private static final Set<OpenOption> OPTIONS =
             Set.of(
                     StandardOpenOption.READ,
@@ -43,21 +43,20 @@ final class LockFile implements AutoCloseable {
                     LinkOption.NOFOLLOW_LINKS);
 
     /**
-     * Files that are locked by a second copy of this class in the same JVM, from another class
-     * loader, each by its place in the file system. To close one would drop the lock that the other
-     * copy holds, so it is kept for the next attempt.
+     * Open files that another class loader in this JVM has locked, by inode or path. Closing one
+     * would drop that lock, so it stays open and is reused for the next attempt.
      */
     private static final Map<Object, LockFile> KEPT = new HashMap<>();
 
     private final FileChannel channel;
 
     /**
-     * For reading on any thread: an interrupt closes a channel, and not this. Null where there is
-     * none, as on Windows, where it would keep others from deleting the file.
+     * For reads on any thread; unlike a channel, it is not closed by an interrupt. Null if
+     * unavailable, as on Windows, where it would prevent the file's deletion.
      */
     private final @Nullable RandomAccessFile reader;
 
-    /** What the file system knows it by; null where it has no such. */
+    /** Null if the file system has no inodes. */
     private final @Nullable Inode inode;
 
     private final Object key;
@@ -77,7 +76,7 @@ final class LockFile implements AutoCloseable {
         return inode == null ? path : inode.name();
     }
 
-    /** Opens a file, and creates it for its owner only if it is not there. */
+    /** Opens a lock file, creating it with owner-only permissions if necessary. */
     static LockFile open(Path path) throws IOException {
         Inode before = Inode.ifThere(path);
         LockFile kept = KEPT.remove(key(before, path));
@@ -94,33 +93,33 @@ final class LockFile implements AutoCloseable {
         try {
             return new RandomAccessFile(path.toFile(), "r");
         } catch (IOException e) {
-            return null; // then only threads of the engine can read the file
+            return null; // only engine threads can read the file then
         }
     }
 
-    /** Returns whether a file may not be closed, see above. */
+    /** Returns whether a file must stay open, see {@link #KEPT}. */
     static boolean isKept(Inode file) {
         return KEPT.containsKey(file.name());
     }
 
-    /** Returns whether a name still leads to this file. */
+    /** Returns whether a path still refers to this file. */
     boolean isAt(Path path) throws IOException {
         return inode == null || inode.isAt(path);
     }
 
-    /** Returns whether a file is this one, by whatever name. */
+    /** Returns whether this file has the given inode. */
     boolean is(@Nullable Inode other) {
         return inode != null && inode.isSame(other);
     }
 
-    /** Who has locked a file, seen from this process. */
+    /** The result of {@link #tryLock}. */
     enum Taken {
         NOW,
         BY_THIS_PROCESS,
         BY_ANOTHER
     }
 
-    /** Takes the operating system's lock, if it is free. */
+    /** Takes the OS lock if it is free. */
     Taken tryLock() throws IOException {
         try {
             return channel.tryLock(LOCKED_BYTE, 1, false) == null ? Taken.BY_ANOTHER : Taken.NOW;
@@ -130,12 +129,12 @@ final class LockFile implements AutoCloseable {
         }
     }
 
-    /** Returns whether an interrupt of the thread does no harm to {@link #text}. */
+    /** Returns whether {@link #text} is safe against interrupts. */
     boolean isForAnyThread() {
         return reader != null;
     }
 
-    /** Returns what is in the file. Engine threads only, unless it {@link #isForAnyThread}. */
+    /** Returns the file's content. Engine threads only, unless {@link #isForAnyThread} is true. */
     String text() throws IOException {
         ByteBuffer text = ByteBuffer.allocate(TEXT_BYTES_MAX);
         if (reader == null) {
@@ -149,7 +148,7 @@ final class LockFile implements AutoCloseable {
         return StandardCharsets.UTF_8.decode(text.flip()).toString();
     }
 
-    /** Replaces what is in the file. */
+    /** Replaces the file's content. */
     void write(String line) throws IOException {
         channel.truncate(0);
         ByteBuffer text = StandardCharsets.UTF_8.encode(line);
@@ -158,12 +157,12 @@ final class LockFile implements AutoCloseable {
         }
     }
 
-    /** Closes the file, and so lets go of its lock, unless it has to be kept. */
+    /** Closes the file and so releases its lock, unless it is in {@link #KEPT}. */
     @Override
     public void close() throws IOException {
         if (KEPT.get(key) != this) {
-            // The channel last: while it has the lock, nobody else in this JVM can take it and then
-            // lose it to the other close.
+            // Close the channel last. Otherwise another thread in this JVM could take the lock and
+            // then lose it when the reader is closed.
             try (FileChannel _ = channel) {
                 if (reader != null) {
                     reader.close();

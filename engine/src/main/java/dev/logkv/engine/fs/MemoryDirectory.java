@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A directory of a {@link MemoryFileSystem}. */
 final class MemoryDirectory implements Directory {
 
-    /** What is in a directory, whoever has it open. */
+    /** The state of a directory, shared by all its open handles. */
     static final class Content {
 
         /** Guarded by this. */
@@ -36,7 +36,7 @@ final class MemoryDirectory implements Directory {
         private final LocalLocks locks = new LocalLocks();
         private int openers;
 
-        /** Whether a file gets another content at this moment. */
+        /** Whether readers are currently excluded because a file is being recycled. */
         private boolean isExclusive;
 
         synchronized boolean has(String name, MemoryFile.Content file) {
@@ -58,7 +58,7 @@ final class MemoryDirectory implements Directory {
     private boolean closed;
 
     /**
-     * @param ground where its files get their space
+     * @param ground the OS directory in which the unnamed files are created
      */
     MemoryDirectory(Path path, Path ground, Content content) {
         this.path = path;
@@ -172,7 +172,9 @@ final class MemoryDirectory implements Directory {
         return ground.toFile().getTotalSpace();
     }
 
-    /** {@inheritDoc} Here it always is, unless the mapping was closed. */
+    /**
+     * {@inheritDoc} Here the range is always resident; this only checks that the mapping is open.
+     */
     @Override
     public boolean load(String name, MemorySegment mapping, long offset, long bytes) {
         if (bytes > 0) {
@@ -238,7 +240,7 @@ final class MemoryDirectory implements Directory {
         };
     }
 
-    /** {@inheritDoc} The last one who has it open takes the files with him. */
+    /** {@inheritDoc} Closing the last handle deletes the files. */
     @Override
     public void close() throws IOException {
         synchronized (content) {

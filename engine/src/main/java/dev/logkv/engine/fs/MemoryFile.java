@@ -8,12 +8,12 @@ import java.nio.channels.ClosedChannelException;
 /** An open file of a {@link MemoryFileSystem}. */
 final class MemoryFile implements StoreFile {
 
-    /** What is in a file, until it has neither a name nor anybody who has it open. */
+    /** A file's data, which is freed when the file is deleted and its last handle is closed. */
     static final class Content {
 
         private final DiskFile file;
 
-        /** The name counts, and each open file. Guarded by this. */
+        /** Reference count: one for the name and one per open handle. Guarded by this. */
         private int holders = 1;
 
         Content(DiskFile file) {

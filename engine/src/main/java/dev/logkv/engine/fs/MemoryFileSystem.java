@@ -11,11 +11,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Directories that exist only while somebody has them open. Their files are files of the operating
- * system without a name, so mappings, lengths and a full device are as they always are, and nothing
- * is left when the process ends. They lie in the memory that Linux has for this, and elsewhere, or
- * where there is little of it, in the directory for temporary files. Nobody forces them: a loss of
- * power would leave no name for them anyway.
+ * The file system of in-memory stores, whose files exist only while their directory is open.
+ *
+ * <p>Each file is an unnamed OS file, so mappings, lengths and out-of-space errors behave as usual,
+ * and nothing remains when the process ends. The files are in {@code /dev/shm}, or in the temporary
+ * directory if that is missing or small. They are never fsynced, since they could not be found
+ * after a crash anyway.
  */
 public final class MemoryFileSystem implements FileSystem {
 

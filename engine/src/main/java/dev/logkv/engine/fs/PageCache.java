@@ -5,27 +5,25 @@ import java.io.RandomAccessFile;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 
-/**
- * Brings parts of mapped files into the page cache through file calls, see {@link Directory#load}.
- */
+/** Loads ranges of mapped files into the page cache with read calls, see {@link Directory#load}. */
 final class PageCache {
 
-    /** Most bytes in one call; what is in memory already is left out in such pieces. */
+    /** Maximum bytes per read call. Chunks that are already resident are skipped. */
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** Whether the system tells what is in memory. Windows always says that nothing is. */
+    /** Whether the OS reports page residency. Windows always reports pages as not resident. */
     private static final boolean IS_KNOWN = !System.getProperty("os.name").startsWith("Windows");
 
     private PageCache() {}
 
     /**
-     * Loads a part of a file, if it is not in memory.
+     * Loads a range of a file unless it is resident.
      *
-     * <p>Through a {@link RandomAccessFile}, which no interrupt closes, opened each time: beside a
-     * read from the device that costs nothing, and there is nothing to keep or to leak.
+     * <p>Uses a {@link RandomAccessFile}, which an interrupt does not close. It is opened for each
+     * call: that is cheap compared with a disk read, and leaves no descriptor to manage or leak.
      *
-     * @param mapping of the whole file
-     * @return whether any of it was not; false where that is not known
+     * @param mapping the mapping of the whole file
+     * @return whether any page was not resident; false if that is unknown
      */
     static boolean load(Path path, MemorySegment mapping, long offset, long bytes) {
         if (mapping.asSlice(offset, bytes).isLoaded()) {
@@ -41,7 +39,7 @@ final class PageCache {
                 }
             }
         } catch (IOException e) {
-            // whoever reads the mapping meets it
+            // the access through the mapping reports the error
         }
         return IS_KNOWN;
     }

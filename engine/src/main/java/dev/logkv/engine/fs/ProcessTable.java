@@ -9,20 +9,19 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes that the kernel shows below {@code /proc}, each with a mark that no other process
- * ever has. A process id alone is given out again, in a container that is started anew to the same
- * program; the mark adds which boot of the kernel it is, which PID namespace, and when the process
- * was started.
+ * Looks up processes in {@code /proc} and gives each a <em>mark</em> that no other process ever
+ * has. A pid alone is reused; in a restarted container it even goes to the same program. The mark
+ * adds the kernel's boot id, the PID namespace and the process's start time.
  */
 final class ProcessTable {
 
-    /** The one of this machine. */
+    /** This machine's process table. */
     static final ProcessTable SYSTEM = new ProcessTable(Path.of("/proc"));
 
-    /** The kernel's flag of a thread that is ending, PF_EXITING in its sources. */
+    /** The kernel's PF_EXITING flag, set for a thread that is exiting. */
     private static final long EXITING = 0x4;
 
-    // Fields of a stat file, counted from the end of the command, which may hold anything.
+    // Field indexes in a stat file, counted after the command name, which may contain any text.
     private static final int STATE = 0;
     private static final int FLAGS = 6;
     private static final int START = 19;
@@ -30,25 +29,25 @@ final class ProcessTable {
     private final Path proc;
 
     /**
-     * @param proc where the kernel shows processes, or a directory that looks like that
+     * @param proc the mount point of procfs, or a directory with the same layout
      */
     ProcessTable(Path proc) {
         this.proc = proc;
     }
 
-    /** Returns whether the kernel shows processes there. */
+    /** Returns whether procfs is available. */
     boolean isThere() {
         return Files.isDirectory(proc.resolve("self"));
     }
 
-    /** Returns the mark of this process, or null if the kernel does not show it. */
+    /** Returns the mark of this process, or null if procfs does not show it. */
     @Nullable String markOfThis() {
         return mark("self");
     }
 
     /**
-     * Returns the mark of another process, or null if there is none of that number, if it is
-     * ending, or if the kernel does not show it.
+     * Returns the mark of another process, or null if it does not exist, is exiting or is not
+     * visible.
      */
     @Nullable String mark(long pid) {
         String name = Long.toString(pid);
@@ -62,13 +61,13 @@ final class ProcessTable {
             String start = stat(proc.resolve(process))[START];
             return "boot %s, %s, start %s".formatted(boot, namespace, start);
         } catch (IOException e) {
-            return null; // another operating system, or a root directory without it
+            return null; // not Linux, or procfs is not mounted
         }
     }
 
     /**
-     * Returns whether a process runs and has a file open, as far as this process is allowed to
-     * know.
+     * Returns whether a process is running and has a file open. If its descriptors cannot be
+     * listed, the file counts as open.
      */
     boolean mayHaveOpen(long pid, @Nullable Inode file) {
         String name = Long.toString(pid);
@@ -89,8 +88,8 @@ final class ProcessTable {
     }
 
     /**
-     * Returns whether a process has a thread that is not ending. One that was killed lets go of its
-     * files before it is gone, and stays in the table for as long as nobody has asked how it ended.
+     * Returns whether a process has a thread that is not exiting. A killed process closes its files
+     * before it disappears, and remains as a zombie until it is reaped.
      */
     private boolean isRunning(String process) {
         try (DirectoryStream<Path> threads =
@@ -111,7 +110,7 @@ final class ProcessTable {
             String[] stat = stat(thread);
             return !stat[STATE].equals("Z") && (Long.parseLong(stat[FLAGS]) & EXITING) == 0;
         } catch (IOException e) {
-            return false; // it has ended since
+            return false; // it has exited in the meantime
         }
     }
 

@@ -166,7 +166,8 @@ final class RangeLocks {
     }
 
     /**
-     * The process may have lost the first byte unnoticed, and to release that would leave a gap.
+     * Locks a fresh byte, since the process may have lost the first one unnoticed. Releasing and
+     * relocking the first would leave a window without a lock.
      */
     private boolean renew(Grant grant, long range) throws IOException {
         try (FileLock _ = grant.renewal) {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A directory that somebody only looks at: whatever would change it is refused. */
+/** A directory wrapper that rejects every modification with an {@link IllegalStateException}. */
 class ReadOnlyDirectory implements Directory {
 
     private final Directory directory;

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** A file of a {@link SalvageDirectory}. */
+/** A read-only file of a {@link SalvageDirectory}, whose unreadable pages read as zeros. */
 final class ReadableFile implements StoreFile {
 
-    /** So much is missing at least where the device refuses to read. */
+    /** The unit in which unreadable data is replaced with zeros. */
     private static final int PAGE_BYTES = 4 << 10;
 
     private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[PAGE_BYTES]);

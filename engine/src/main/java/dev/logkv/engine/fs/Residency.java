@@ -3,32 +3,31 @@ package dev.logkv.engine.fs;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Knows whether the tables and values of a store are larger than the memory that could keep them.
- * If they are, point reads load what they are about to touch, and no more: the faults that they
- * would take otherwise read what lies around too, which nobody wants, and throw out what somebody
- * does. Scans and merges do want it, and load it as {@link ColdPages}.
+ * Tracks whether a store's tables and values exceed the memory available for the page cache. If
+ * they do, point reads load exactly the pages that they need, because the readahead of a page fault
+ * would evict useful pages. Scans and compactions benefit from readahead and use {@link ColdPages}.
  *
- * <p>To ask for each read costs some microseconds: nothing beside a read from the device, much
- * beside one from memory. So while all tables fit only the first touch of each part after opening
- * asks, which verifies the part anyway, and whoever reads for the store itself. May be used by any
- * thread.
+ * <p>A residency check takes microseconds, which is negligible for a disk read but expensive for a
+ * cached one. So while everything fits, only the store's internal reads check, and the first access
+ * to each part after open, which verifies that part anyway. Thread-safe.
  */
 public final class Residency {
 
     /**
-     * Where a heap may be as large as the machine, this part of it is left for tables, at least.
+     * At least 1/8 of the memory is assumed to be page cache, even if the maximum heap could fill
+     * the machine.
      */
     private static final long PAGE_CACHE_PART = 8;
 
     private final Directory directory;
 
-    /** Memory that is not for tables: the heap, and the memtables. */
+    /** Memory that is unavailable to the page cache: the heap and the memtables. */
     private final long otherBytes;
 
     private volatile boolean scarce;
 
     /**
-     * @param otherBytes how much memory the process may take beside the pages of its files
+     * @param otherBytes the most memory that the process may use apart from the page cache
      */
     public Residency(Directory directory, long otherBytes) {
         this.directory = directory;
@@ -36,7 +35,8 @@ public final class Residency {
     }
 
     /**
-     * Looks whether files of so many bytes fit into memory; takes a millisecond if they are long.
+     * Updates {@link #isScarce} for a total file size. Reads the memory limits, which takes about a
+     * millisecond.
      */
     public void look(long fileBytes) {
         if (fileBytes == 0) {
@@ -53,9 +53,9 @@ public final class Residency {
     }
 
     /**
-     * Loads a part of a file.
+     * Loads a range of a file into the page cache.
      *
-     * @return whether any of it was not in memory, and may have changed on the device
+     * @return whether any page was not resident; its content may have changed on disk
      * @throws IllegalStateException if the file was closed
      */
     public boolean load(String name, MemorySegment file, long offset, long bytes) {

@@ -7,20 +7,20 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A directory on a device that cannot read some of it any more. Here it reads as zeros, and
- * somebody is told where. So whoever looks for what is whole meets damage that he can go around,
- * and not an error that ends his work. Nothing can be changed.
+ * A read-only view of a directory on a failing disk, for verification and repair. Unreadable pages
+ * read as zeros and are reported to a listener. The caller then sees corruption that it can skip
+ * instead of an I/O error that aborts its work.
  */
 public final class SalvageDirectory extends ReadOnlyDirectory {
 
-    /** Is told of what cannot be read. */
+    /** Receives read errors. */
     @FunctionalInterface
     public interface Listener {
 
         /**
-         * Takes the place from which on a file cannot be read.
+         * Reports the first read error in a file; called at most once per file.
          *
-         * @param offset of the first byte, of each file once
+         * @param offset the offset of the first unreadable byte
          */
         void unreadable(String file, long offset, IOException reason);
     }
@@ -29,12 +29,12 @@ public final class SalvageDirectory extends ReadOnlyDirectory {
     private final Predicate<String> isSearched;
     private final Listener listener;
 
-    /** Files of which a part cannot be read. Guarded by this. */
+    /** Names of the files with unreadable pages. Guarded by this. */
     private final Set<String> damaged = new HashSet<>();
 
     /**
-     * @param isSearched of which files the whole is read before they are mapped; others are mapped
-     *     as they are
+     * @param isSearched selects the files that are read completely before they are mapped; the
+     *     others are mapped unchecked
      */
     public SalvageDirectory(Directory directory, Predicate<String> isSearched, Listener listener) {
         super(directory);
@@ -57,7 +57,7 @@ public final class SalvageDirectory extends ReadOnlyDirectory {
         listener.unreadable(name, offset, reason);
     }
 
-    /** What is mapped of a damaged file is a copy in memory. */
+    /** Skips a file with unreadable pages, which is an in-memory copy instead of a mapping. */
     @Override
     public boolean load(String name, MemorySegment mapping, long offset, long bytes) {
         return mapping.isMapped() && super.load(name, mapping, offset, bytes);

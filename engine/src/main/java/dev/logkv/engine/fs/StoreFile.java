@@ -5,22 +5,22 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * An open file: written at offsets, mapped, forced. Writes and stores into a mapping of the same
- * file see each other at once.
+ * An open file with positional reads and writes, mmap and fsync. Write calls and mappings of the
+ * same file are coherent: each sees the other's changes immediately.
  *
- * <p>Safe for use by several threads. Engine threads only, like {@link Directory}; a mapping may be
- * used by any thread.
+ * <p>Thread-safe, but for engine threads only, like {@link Directory}. A mapping may be used by any
+ * thread.
  */
 public interface StoreFile extends AutoCloseable {
 
     /**
-     * A long file is best written in calls of so many bytes, each from a multiple of that on. Linux
-     * keeps what comes that way in huge pages where the file system can, and maps it with them:
-     * whoever stores to the mapping, or reads from it, meets few page faults then.
+     * The preferred size and alignment of writes to a large file. Linux caches such writes in huge
+     * pages if the file system supports that, and maps them as such, so accesses through a mapping
+     * cause few page faults.
      */
     int CALL_BYTES = 2 << 20;
 
-    /** Name it was opened or created with. */
+    /** Returns the name that the file was opened or created with. */
     String name();
 
     /**
@@ -33,29 +33,28 @@ public interface StoreFile extends AutoCloseable {
     long size() throws IOException;
 
     /**
-     * Writes zeros from an offset up to another, and grows the file if it is shorter: its space is
-     * really reserved on the device then, forced or not, so later writes and mapped stores in it
-     * cannot run out of space, unless the file system copies on write: that wants new space for
-     * every page that is written again.
+     * Writes zeros to a range, growing the file if necessary. This reserves disk space even without
+     * an fsync, so later writes to the range, including mmap writes, cannot run out of space. The
+     * exception is a copy-on-write file system, which needs new space for every rewritten page.
      *
      * @param from at most the length of the file
      * @param to the end, exclusive
-     * @throws IOException if the device is full; the length may be anything in between
+     * @throws IOException if the disk is full; the file may have grown partway
      */
     void allocate(long from, long to) throws IOException;
 
     /**
-     * Writes zeros to a part of the file that others are about to store to through a mapping. Like
-     * these stores this is not kept from anything: it never waits for more than these pages.
+     * Zeros a range that another thread is about to write through a mapping. Like those writes,
+     * this skips the directory lock check, so it waits for nothing but these pages.
      */
     default void clear(long from, long to) throws IOException {
         allocate(from, to);
     }
 
     /**
-     * Grows the file with zeros to a length. Nothing is reserved on the device for them.
+     * Extends the file with zeros, without reserving disk space for them.
      *
-     * @param bytes the new length, at least the present one
+     * @param bytes the new length, at least the current one
      */
     void extend(long bytes) throws IOException;
 
@@ -70,49 +69,48 @@ public interface StoreFile extends AutoCloseable {
     long read(long offset, MemorySegment target) throws IOException;
 
     /**
-     * Makes what was written by calls durable, and the length, by whomever and before this call.
-     * What was stored through a mapping is not part of it: only some systems force that too. After
-     * it has failed once nothing in this file can be relied on, whatever a later call returns.
+     * Fsyncs the file's length and all earlier write calls, from any thread or process. Only some
+     * systems include mmap writes, see {@link #forcesStores}. After one failure nothing in the file
+     * can be relied on, even if a later call succeeds.
      */
     void force() throws IOException;
 
     /**
-     * Returns whether {@link #force()} also makes durable what others have stored through mappings,
-     * other processes included.
+     * Returns whether {@link #force()} also makes mmap writes durable, including those of other
+     * processes.
      */
     boolean forcesStores();
 
     /**
-     * As {@link #force()}, and also makes durable what was stored in a part of a mapping of this
-     * file, by whomever. Other threads go on storing meanwhile.
+     * Like {@link #force()}, but also makes durable all mmap writes to the given part of a mapping
+     * of this file. Other threads may keep writing concurrently.
      *
-     * @param stored all of the mapping that has changed since it was last forced, or more
+     * @param stored must cover every part of the mapping that has changed since its last sync
      */
     void force(MemorySegment stored) throws IOException;
 
     /**
-     * Makes the first bytes of a writable mapping of this file durable, to the end of their page.
-     * Otherwise like {@link #force}, but what follows these bytes need not be written. It may be
-     * large and not needed any more.
+     * Makes the first bytes of a writable mapping of this file durable, rounded up to a page.
+     * Unlike {@link #force}, this need not write the rest, which may be large and obsolete.
      */
     void forceFirst(MemorySegment mapping, long bytes) throws IOException;
 
     /**
-     * Maps the first bytes of the file. The mapping lives as long as the arena and does not need
-     * this file to stay open. An access that the device cannot serve throws {@link InternalError}.
+     * Maps the first bytes of the file. The mapping lives as long as the arena, even if this file
+     * is closed. An I/O error during an access throws {@link InternalError}.
      *
-     * @param bytes at most the present length
-     * @param writable whether stores are allowed
+     * @param bytes at most the current length
+     * @param writable whether the mapping may be written to
      */
     MemorySegment map(long bytes, boolean writable, Arena arena) throws IOException;
 
     /**
-     * Lets the memory of a process not count a mapping of this file that nobody touches for now.
-     * Its pages come back when somebody does.
+     * Removes the pages of an idle mapping of this file from the process's resident set. They are
+     * mapped again on access.
      */
     default void unload(MemorySegment mapping) {}
 
-    /** Closes the file, but no mapping of it. Closing twice does nothing. */
+    /** Closes the file; its mappings stay valid. Idempotent. */
     @Override
     void close() throws IOException;
 }

@@ -5,9 +5,8 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
 /**
- * A file of a locked directory that Linux writes to with {@code O_DSYNC}: one call does what a
- * write and a force do, for the bytes that it writes. Like a {@link GuardedFile}, it changes
- * nothing once the lock is lost, and calls nothing durable then.
+ * A file opened with {@code O_DSYNC} on Linux, so that one call writes bytes and makes them
+ * durable. Like a {@link GuardedFile}, it fails writes once the directory's lock is lost.
  */
 final class SyncedFile implements SyncedOutput {
 
@@ -16,7 +15,7 @@ final class SyncedFile implements SyncedOutput {
     private final RandomAccessFile file;
 
     /**
-     * @param path of a file that is there
+     * @param path an existing file
      */
     SyncedFile(DiskDirectory directory, Path path) throws IOException {
         this.directory = directory;

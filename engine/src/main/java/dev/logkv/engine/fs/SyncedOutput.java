@@ -3,20 +3,19 @@ package dev.logkv.engine.fs;
 import java.io.IOException;
 
 /**
- * A file that is written to by calls that return when the bytes are on the device. For any thread,
- * one at a time: an interrupt neither ends a call nor closes the file.
+ * A file whose writes are durable when they return. Not thread-safe, but not limited to engine
+ * threads: an interrupt neither aborts a write nor closes the file.
  */
 public interface SyncedOutput extends AutoCloseable {
 
     /**
-     * Writes bytes at an offset, and makes them durable. What others have done to the file is not
-     * part of it.
+     * Writes bytes at an offset and makes them durable. Other writes to the file are not synced.
      *
-     * @throws IOException if the bytes are not there, or not durable: nobody knows which
+     * @throws IOException if the write or the sync failed; the caller cannot tell which
      */
     void write(long offset, byte[] bytes) throws IOException;
 
-    /** Closes this. Closing twice does nothing. */
+    /** Closes the file. Idempotent. */
     @Override
     void close() throws IOException;
 }
