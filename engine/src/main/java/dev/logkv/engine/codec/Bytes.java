@@ -2,18 +2,18 @@ package dev.logkv.engine.codec;
 
 import java.lang.foreign.MemorySegment;
 
-/** Copies of bytes in segments. */
+/** Copies bytes out of memory segments, with a fast path for short lengths. */
 public final class Bytes {
 
     /**
-     * Up to so many bytes are copied eight at a time here; more by the JVM, whose call costs as
-     * much as that.
+     * Copies up to this length use a loop over eight-byte words. The JVM's bulk copy has a call
+     * overhead of about that much.
      */
     private static final int SMALL = 64;
 
     private Bytes() {}
 
-    /** Returns a copy of some bytes, which are in native memory as a rule. */
+    /** Returns a copy of a byte range, which is usually in native memory. */
     public static byte[] copy(MemorySegment source, long offset, int count) {
         byte[] copy = new byte[count];
         if (count > SMALL) {
@@ -22,7 +22,7 @@ public final class Bytes {
             for (int at = 0; at < count - Long.BYTES; at += Long.BYTES) {
                 Layouts.U64_IN_ARRAY.set(copy, at, source.get(Layouts.U64, offset + at));
             }
-            int last = count - Long.BYTES; // may overlap the one before it
+            int last = count - Long.BYTES; // may overlap the previous word
             Layouts.U64_IN_ARRAY.set(copy, last, source.get(Layouts.U64, offset + last));
         } else {
             for (int at = 0; at < count; at++) {

@@ -6,28 +6,28 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * What every file of a store begins with, whatever its kind.
+ * The common header at the start of every store file.
  *
  * <pre>
- *  0  magic          u64  "LOGKV" CR LF SUB: text tools that mangle files show (after PNG)
+ *  0  magic          u64  "LOGKV" CR LF SUB: detects text-mode conversion, as in PNG
  *  8  kind           u16
  * 10  version        u16  of the kind's format
  * 12  headerBytes    u32  the whole header, checksum included
  * 16  storeId        2 x u64, most significant first
  * 32  fileNumber     u64
- * 40  ...                 what the kind adds
- *  -  checksum       u32  CRC32C of all before it; the last four bytes of the header
+ * 40  ...                 kind-specific fields
+ *  -  checksum       u32  CRC32C of all preceding bytes; the last four bytes of the header
  * </pre>
  *
- * The checksum is judged before the version, so that a flipped bit is never taken for a newer
- * release: every future version keeps these fields and the place of the checksum.
+ * The checksum is verified before the version, so that a flipped bit is never mistaken for a newer
+ * format. Every future version must keep these fields and the position of the checksum.
  */
 public final class Envelope {
 
     /** On disk: never change. */
     public static final long MAGIC = 0x1A0A0D564B474F4CL;
 
-    /** Bytes before what the kind adds. On disk: never change. */
+    /** The size of the common fields. On disk: never change. */
     public static final int BYTES = 40;
 
     /** Kind of a log segment. On disk: never renumber. */
@@ -54,13 +54,14 @@ public final class Envelope {
     private static final int STORE_ID = 16;
     private static final int FILE_NUMBER = 32;
 
-    /** Headers are short; this bounds what a damaged length can ask for. */
+    /** Limits how much a corrupt length field can cause to be read. */
     private static final int HEADER_BYTES_MAX = 4096;
 
     private Envelope() {}
 
     /**
-     * Writes the common fields; the kind's own come after {@link #BYTES}, and {@link #seal} last.
+     * Writes the common fields. The caller writes the kind-specific fields from offset {@link
+     * #BYTES} on, and then calls {@link #seal}.
      */
     public static void write(
             MemorySegment header,
@@ -78,21 +79,21 @@ public final class Envelope {
         header.set(Layouts.U64, FILE_NUMBER, fileNumber);
     }
 
-    /** Writes the checksum over a header that is otherwise complete. */
+    /** Writes the checksum of an otherwise complete header. */
     public static void seal(MemorySegment header, int headerBytes) {
         int checksumAt = headerBytes - Integer.BYTES;
         header.set(Layouts.U32, checksumAt, checksum(header, checksumAt));
     }
 
     /**
-     * Checks the header at the start of a file's bytes.
+     * Validates the header at the start of a file.
      *
-     * @param file name for the message
-     * @param kind what the file should be
-     * @param versionMax newest version that can be read
-     * @param kindBytes length of the whole header, the same in all those versions
-     * @param fileNumber number that the file's name says
-     * @throws LogKVException.Corruption if it is not a header of that kind and number
+     * @param file the file name, for error messages
+     * @param kind the expected kind
+     * @param versionMax the newest supported format version
+     * @param kindBytes the size of the whole header, which is the same in all supported versions
+     * @param fileNumber the number in the file's name
+     * @throws LogKVException.Corruption if the header is invalid or has another kind or number
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static void check(
@@ -106,10 +107,10 @@ public final class Envelope {
     }
 
     /**
-     * Does the same for an envelope elsewhere in a file.
+     * Validates an envelope at any offset in a file.
      *
-     * @param bytes from where it begins
-     * @param base where that is in the file
+     * @param bytes the bytes from the start of the envelope
+     * @param base the file offset of the envelope, for error messages
      */
     public static void check(
             MemorySegment bytes,
@@ -185,8 +186,8 @@ public final class Envelope {
     }
 
     /**
-     * Returns whether the bytes begin with a complete header of some kind and number: what a torn
-     * write never leaves.
+     * Returns whether the bytes start with an intact header of any kind and number. A torn write
+     * never produces one.
      */
     public static boolean isIntact(MemorySegment bytes) {
         return MappedReads.settled(() -> hasWholeHeader(bytes));
@@ -205,7 +206,8 @@ public final class Envelope {
     }
 
     /**
-     * Returns whether a header, which may not have been checked, says that it is of some kind.
+     * Returns whether a header has the magic number and the given kind. It need not have been
+     * validated.
      *
      * @param header at least {@link #BYTES} bytes
      */
@@ -213,17 +215,17 @@ public final class Envelope {
         return header.get(Layouts.U64, 0) == MAGIC && header.get(Layouts.U16, KIND) == kind;
     }
 
-    /** Returns the version of a header that was checked. */
+    /** Returns the format version of a validated header. */
     public static int version(MemorySegment header) {
         return header.get(Layouts.U16, VERSION) & 0xffff;
     }
 
-    /** Returns the file number of a header, which may not have been checked. */
+    /** Returns the file number of a header, which need not have been validated. */
     public static long fileNumber(MemorySegment header) {
         return header.get(Layouts.U64, FILE_NUMBER);
     }
 
-    /** Returns the store's id of a header that was checked. */
+    /** Returns the store id of a validated header. */
     public static UUID storeId(MemorySegment header) {
         return new UUID(
                 header.get(Layouts.U64, STORE_ID), header.get(Layouts.U64, STORE_ID + Long.BYTES));
@@ -231,7 +233,7 @@ public final class Envelope {
 
     /** Returns the checksum of the first bytes of a header. */
     public static int checksum(MemorySegment header, int bytes) {
-        // Copied out first: CRC32C over a mapping whose file was truncated kills the JVM.
+        // Copy first: CRC32C over the mapping of a truncated file crashes the JVM.
         byte[] copy = new byte[bytes];
         MemorySegment.copy(header, Layouts.U8, 0, copy, 0, bytes);
         CRC32C crc = new CRC32C();

@@ -4,43 +4,47 @@ import java.lang.foreign.MemorySegment;
 import java.util.zip.CRC32C;
 
 /**
- * Finds the one bit that was flipped in bytes whose checksum is known, the most frequent damage of
- * memory and cables. A CRC is linear: how the checksum differs depends on where the bit is, and on
- * nothing else, and no two places within 2^31 bits give the same.
+ * Corrects a single-bit error using the expected CRC32C. A flipped bit is the most common
+ * corruption caused by memory and cables. A CRC is linear, so the checksum difference depends only
+ * on the bit's position, and it is unique for each position within 2^31 bits.
  *
- * <p>Other damage passes for a flipped bit once in 2^32 / bits. So this is for bytes that something
- * else vouches for, too, and never for what users have stored.
+ * <p>Other corruption is mistaken for a single-bit error with a probability of bits / 2^32. Use
+ * this only on bytes that are also validated in another way, and never on user data.
  */
 public final class FlippedBit {
 
-    /** The polynomial of CRC32C, the lowest bit first: what the last bit of all contributes. */
+    /**
+     * The CRC32C polynomial, bit-reversed. It is also the checksum difference that the last bit
+     * causes.
+     */
     private static final int POLYNOMIAL = 0x82F63B78;
 
     private FlippedBit() {}
 
     /**
-     * Sets the flipped bit right.
+     * Corrects a single flipped bit in place.
      *
-     * @param bytes changed if there is such a bit, and only then
-     * @param expected what their CRC32C should be
-     * @return where the changed byte is, or -1 if no single bit explains the checksum
+     * @param bytes modified only if such a bit is found
+     * @param expected the expected CRC32C
+     * @return the index of the corrected byte, or -1 if no single bit explains the checksum
      */
     public static int mend(byte[] bytes, int expected) {
         return mend(bytes, bytes.length, expected);
     }
 
     /**
-     * Sets the flipped bit right in bytes that end with their own checksum, as headers do. It may
-     * be in that.
+     * Corrects a single flipped bit in bytes that end with their own checksum, as headers do. The
+     * bit may be in the checksum.
      *
-     * @return as above
+     * @return the index of the corrected byte, or -1 if no single bit explains the checksum
      */
     public static int mendSealed(byte[] bytes) {
         int length = bytes.length - Integer.BYTES;
         MemorySegment sealed = MemorySegment.ofArray(bytes);
         int expected = sealed.get(Layouts.U32, length);
         int actual = Envelope.checksum(sealed, length);
-        if (Integer.bitCount(actual ^ expected) == 1) { // no bit before it makes so little
+        if (Integer.bitCount(actual ^ expected)
+                == 1) { // no flipped data bit gives a one-bit difference
             sealed.set(Layouts.U32, length, actual);
             return length + Integer.numberOfTrailingZeros(actual ^ expected) / Byte.SIZE;
         }

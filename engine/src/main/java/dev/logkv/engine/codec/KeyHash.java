@@ -3,13 +3,13 @@ package dev.logkv.engine.codec;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Hash of a bucket and a key, the same for a key in an array and one in a segment: eight bytes at a
- * time through a folded 64 x 64 multiplication (the step of wyhash and of aHash's fallback), the
- * last eight or fewer padded with zeros, the length mixed in first.
+ * The seeded 64-bit hash of a bucket and key, with the same result for arrays and memory segments.
+ * It mixes in the length first, and then eight bytes at a time with a folded 64 x 64 multiplication
+ * (the step of wyhash and of aHash's fallback). The last word is padded with zeros.
  *
- * <p>The seed is drawn at random when a store is created, and stands in its manifest and its
- * tables. So whoever cannot read those cannot prepare keys that collide. It is no cryptographic
- * function: keys that collide make a store slow and never wrong.
+ * <p>The seed is chosen at random when a store is created, and is stored in its manifest and
+ * tables. An attacker who cannot read these files cannot prepare colliding keys. The hash is not
+ * cryptographic; collisions affect speed, never correctness.
  */
 public final class KeyHash {
 

@@ -5,7 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** How numbers lie in files: little-endian, at any alignment. */
+/** The layouts of integers in files: little-endian and unaligned. */
 public final class Layouts {
 
     public static final ValueLayout.OfByte U8 = ValueLayout.JAVA_BYTE;
@@ -16,7 +16,7 @@ public final class Layouts {
     public static final ValueLayout.OfLong U64 =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    /** Eight bytes of a {@code byte[]} as a number, at an index of any alignment. */
+    /** Accesses eight bytes of a {@code byte[]} as a long, at any alignment. */
     public static final VarHandle U64_IN_ARRAY =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 

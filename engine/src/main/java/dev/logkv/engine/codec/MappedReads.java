@@ -5,53 +5,54 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether what was read from a mapping is what the device has.
+ * Detects I/O errors on memory-mapped files before the bytes that were read are used.
  *
- * <p>Where a page cannot be read, compiled code goes on with whatever was in the register, or in
- * the target of the copy. The JVM throws its {@link InternalError} later, at the next place where
- * it looks whether the thread should stop: that may be in the caller of the caller, when the value
- * was used already. {@link #settle} is such a place. Whoever read a mapping calls it before
- * anything follows from the bytes: before a value is returned, a part counts as verified, bytes
- * count as damaged, or a new file becomes part of the store.
+ * <p>When a mapped page cannot be read, compiled code continues with whatever was in the register
+ * or in the copy's destination. The JVM throws {@link InternalError} asynchronously, at the
+ * thread's next safepoint poll. That may be several frames up, after the value has been used.
+ * {@link #settle} forces such a poll. Code that reads a mapping must call it before acting on the
+ * bytes: before it returns a value, marks data as verified or corrupt, or adds a new file to the
+ * store.
  *
- * <p>Only single accesses and copies may touch a mapping at all. In {@code mismatch}, checksums and
- * compressors a page that cannot be read ends the JVM; a test reads the sources for those.
+ * <p>Mappings may only be accessed by single loads and stores and by copies. An unreadable page in
+ * {@code mismatch}, a checksum or a compressor crashes the JVM; a test scans the sources for such
+ * calls.
  */
 public final class MappedReads {
 
-    /** The least distance of two pages, in bytes. */
+    /** The smallest page size, in bytes. */
     private static final int PAGE_BYTES = 4 << 10;
 
     /**
-     * How often the loop below turns. Volatile, so that the compiler cannot know: it leaves the
-     * look at the thread's state out of loops whose end it knows. One turn is enough, the others
-     * are there for compilers that take the first out of the loop.
+     * The iteration count of {@link #meetFault}. Volatile, because the JIT compiler omits the
+     * safepoint poll from loops with a known bound. One iteration is enough; the others guard
+     * against loop peeling.
      */
     private static volatile int turns = 3;
 
     /** Written so that no read is optimized away. */
-    @SuppressWarnings("UnusedVariable") // to be written is all it is for
+    @SuppressWarnings("UnusedVariable") // write-only by design
     private static volatile int touched;
 
     private MappedReads() {}
 
     /**
-     * Returns if all reads of mappings by this thread have given what the device has, and all
-     * stores had an effect. Takes less than a nanosecond beside other work.
+     * Checks that all earlier loads and stores of this thread through mappings succeeded. The cost
+     * is negligible.
      *
-     * @throws InternalError if one has not, and nothing has said so yet; none of the same accesses
-     *     comes later
+     * @throws InternalError if an access failed and has not been reported yet; no further error is
+     *     thrown later for the same accesses
      */
     public static void settle() {
         try {
             meetFault();
         } catch (InternalError e) {
-            takeFault(); // there may be one for each access
+            takeFault(); // each failed access may have its own pending error
             throw e;
         }
     }
 
-    /** Has the JVM throw an error that it has not thrown yet. */
+    /** Runs a safepoint poll, at which the JVM throws any pending error. */
     private static void meetFault() {
         int turn = 0;
         while (turn < turns) {
@@ -60,8 +61,8 @@ public final class MappedReads {
     }
 
     /**
-     * Returns the fault that the JVM has not thrown yet, or null if there is none. For whoever
-     * handles another failure, which may come from bytes that were never read.
+     * Clears and returns the pending fault, or returns null if there is none. Call it when handling
+     * another failure, which may have been caused by the garbage from a failed read.
      */
     public static @Nullable InternalError takeFault() {
         InternalError fault = null;
@@ -70,20 +71,23 @@ public final class MappedReads {
                 meetFault();
                 return fault;
             } catch (InternalError e) {
-                fault = e; // there may be one for each access
+                fault = e; // each failed access may have its own pending error
             }
         }
     }
 
-    /** Returns whether an unreadable page caused a failure, or may have. Takes a pending fault. */
+    /**
+     * Returns whether a failure may have been caused by an unreadable page. Clears any pending
+     * fault.
+     */
     public static boolean isFault(Throwable failure) {
         return takeFault() != null || failure instanceof InternalError;
     }
 
     /**
-     * Returns what a function reads from a mapping.
+     * Runs a function that reads a mapping, and returns its result.
      *
-     * @throws InternalError if some of it could not be read, whatever the function made of that
+     * @throws InternalError if a read failed, regardless of what the function returned or threw
      */
     public static <T> T settled(Supplier<T> reader) {
         try {
@@ -99,16 +103,16 @@ public final class MappedReads {
         }
     }
 
-    /** Returns a part of a mapping, all of whose pages could be read. */
+    /** Returns a slice of a mapping after checking that all its pages are readable. */
     public static MemorySegment touched(MemorySegment bytes, long offset, int length) {
         touch(bytes, offset, length);
         return bytes.asSlice(offset, length);
     }
 
     /**
-     * Reads a byte of each page of a part of a mapping, for somebody who will read it later.
+     * Reads one byte of each page in a range, to detect I/O errors before other code reads it.
      *
-     * @throws InternalError if one cannot be read
+     * @throws InternalError if a page cannot be read
      */
     public static void touch(MemorySegment bytes, long offset, long length) {
         if (length > 0) {
@@ -116,7 +120,7 @@ public final class MappedReads {
             for (long at = 0; at < length; at += PAGE_BYTES) {
                 sum += bytes.get(Layouts.U8, offset + at);
             }
-            if (sum == Integer.MIN_VALUE) { // never
+            if (sum == Integer.MIN_VALUE) { // never true; keeps the reads from being optimized away
                 touched = sum;
             }
             settle();

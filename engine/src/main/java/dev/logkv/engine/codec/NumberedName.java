@@ -3,9 +3,9 @@ package dev.logkv.engine.codec;
 import java.util.OptionalLong;
 
 /**
- * Names of a store's files: a number of twelve digits, so that a listing sorts, and what kind of
- * file it is. Without formats and regular expressions, whose first use takes longer than to open a
- * small store.
+ * Formats and parses store file names: a twelve-digit number, so that listings sort, and a suffix
+ * for the file type. It avoids format strings and regular expressions, whose first use takes longer
+ * than opening a small store.
  */
 public final class NumberedName {
 
@@ -14,16 +14,16 @@ public final class NumberedName {
     private NumberedName() {}
 
     /**
-     * Returns a name.
+     * Returns the name of a file.
      *
-     * @param kind with which the name ends, such as {@code .log}
+     * @param kind the suffix, such as {@code .log}
      */
     public static String of(long number, String kind) {
         String digits = Long.toString(number);
         return "0".repeat(Math.max(0, DIGITS - digits.length())) + digits + kind;
     }
 
-    /** Returns the number in a name, or nothing for a file of another kind. */
+    /** Returns the number in a file name, or empty if it is not a name of that kind. */
     public static OptionalLong number(String name, String kind) {
         if (name.length() != DIGITS + kind.length() || !name.endsWith(kind)) {
             return OptionalLong.empty();

@@ -2,10 +2,10 @@ package dev.logkv.engine.codec;
 
 import java.lang.foreign.MemorySegment;
 
-/** Bytes as text for people: printable ASCII as it is, all other bytes as \xNN. */
+/** Formats bytes for display: printable ASCII unchanged, all other bytes as \xNN. */
 public final class PrintableBytes {
 
-    /** How many bytes are shown at most. */
+    /** The maximum number of bytes shown. */
     private static final int BYTES_MAX = 60;
 
     private PrintableBytes() {}
@@ -15,7 +15,7 @@ public final class PrintableBytes {
         return of(MemorySegment.ofArray(bytes), 0, bytes.length);
     }
 
-    /** Returns the same text for bytes of a segment. */
+    /** Like {@link #of(byte[])}, for a range of a memory segment. */
     public static String of(MemorySegment bytes, long offset, int length) {
         StringBuilder text = new StringBuilder("\"");
         for (int i = 0; i < Math.min(length, BYTES_MAX); i++) {

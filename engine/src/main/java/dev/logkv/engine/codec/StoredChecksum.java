@@ -6,25 +6,25 @@ import java.lang.foreign.ValueLayout;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C of bytes that lie in a mapping. They are copied out in pieces first: over a mapping whose
- * file was truncated the checksum itself would kill the JVM, while a copy throws an error that can
- * be caught.
+ * Computes the CRC32C of memory-mapped bytes. It copies them to the heap in chunks first: if the
+ * file was truncated, a checksum over the mapping crashes the JVM, whereas a copy throws an error
+ * that can be caught.
  */
 public final class StoredChecksum {
 
-    /** Small enough for an array that costs little to make, large enough for the checksum. */
+    /** The chunk size: cheap to allocate, but large enough for an efficient checksum. */
     private static final int PIECE_BYTES = 4 << 10;
 
     private StoredChecksum() {}
 
-    /** Returns the checksum of bytes that were copied already. */
+    /** Returns the checksum of an array. */
     public static int of(byte[] bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, bytes.length);
         return (int) crc.getValue();
     }
 
-    /** Returns the checksum of bytes of a file. */
+    /** Returns the checksum of a range of a mapping. */
     public static int of(MemorySegment bytes, long from, long length) {
         CRC32C crc = new CRC32C();
         byte[] piece = new byte[(int) Math.min(length, PIECE_BYTES)];
@@ -35,15 +35,15 @@ public final class StoredChecksum {
             crc.update(piece, 0, count);
             done += count;
         }
-        MappedReads.settle(); // or what was not read would pass for damage
+        MappedReads.settle(); // otherwise a read error would look like corruption
         return (int) crc.getValue();
     }
 
     /**
-     * Checks bytes of a file.
+     * Verifies the checksum of a range of a mapping.
      *
-     * @param part what they are, in words
-     * @throws LogKVException.Corruption if the checksum is another
+     * @param part a description of the range, for the error message
+     * @throws LogKVException.Corruption if the checksum does not match
      */
     public static void check(
             MemorySegment bytes, long from, long length, int expected, String name, String part) {

@@ -1,20 +1,20 @@
 package dev.logkv.engine.codec;
 
 /**
- * Takes what was read for the sake of reading: to have it in the cache when it is needed. Without
- * that, the compiler would leave the reads out.
+ * A sink for the results of reads that only warm the cache, so that the JIT compiler does not
+ * eliminate them.
  */
 public final class Touched {
 
-    /** Threads overwrite each other's, which does not matter. */
-    @SuppressWarnings({"UnusedVariable", "NonFinalStaticField"}) // to be written is all it is for
+    /** Races on this field are harmless. */
+    @SuppressWarnings({"UnusedVariable", "NonFinalStaticField"}) // write-only by design
     private static long last;
 
     private Touched() {}
 
     /**
-     * Takes something that depends on all that was read. Once for many reads: threads share the
-     * place where it goes.
+     * Consumes a value that depends on all the reads. Call it once for many reads, because all
+     * threads write the same field.
      */
     public static void take(long sum) {
         last = sum;

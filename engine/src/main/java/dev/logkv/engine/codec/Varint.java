@@ -3,18 +3,18 @@ package dev.logkv.engine.codec;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Numbers from 0 to 2^31 - 1 in one to five bytes: seven bits a byte, the lowest first, the top bit
- * set on all but the last (LEB128). Always the shortest form, so that the length follows from the
- * value.
+ * The LEB128 encoding of integers from 0 to 2^31 - 1 in one to five bytes. Each byte holds seven
+ * bits, least significant first, and all but the last have the top bit set. The shortest encoding
+ * is always used, so the value determines the length.
  */
 public final class Varint {
 
-    /** The longest form, in bytes. */
+    /** The maximum encoded length, in bytes. */
     public static final int BYTES_MAX = 5;
 
     private Varint() {}
 
-    /** Returns how many bytes a value takes. */
+    /** Returns the encoded length of a value. */
     public static int bytes(int value) {
         // 7 bits a byte: ceil(bits / 7), with one byte for zero.
         return (38 - Integer.numberOfLeadingZeros(value | 1)) / 7;
@@ -44,7 +44,9 @@ public final class Varint {
         return at;
     }
 
-    /** Reads a value from bytes that were checked; never a negative one, whatever they are. */
+    /**
+     * Reads a value from validated bytes. The result is never negative, even if they are corrupt.
+     */
     public static int read(MemorySegment source, long offset) {
         byte first = source.get(Layouts.U8, offset);
         return first >= 0 ? first : readLong(source, offset, first);
@@ -63,10 +65,10 @@ public final class Varint {
     }
 
     /**
-     * Reads a value from bytes that may be anything.
+     * Reads a value from bytes that may be corrupt.
      *
-     * @param end where the bytes end
-     * @return the value, or -1 if there is no number in its shortest form before the end
+     * @param end the exclusive end offset of the input
+     * @return the value, or -1 if no valid, shortest encoding ends within the input
      */
     public static int readChecked(MemorySegment source, long offset, long end) {
         long value = 0;

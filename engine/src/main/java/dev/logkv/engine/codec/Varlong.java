@@ -3,19 +3,19 @@ package dev.logkv.engine.codec;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Numbers from 0 to 2^63 - 1 in one to nine bytes, as {@link Varint} writes smaller ones. Always
- * the shortest form, so that the length follows from the value.
+ * The {@link Varint} encoding for integers from 0 to 2^63 - 1, in one to nine bytes. The shortest
+ * encoding is always used, so the value determines the length.
  */
 public final class Varlong {
 
-    /** The longest form, in bytes. */
+    /** The maximum encoded length, in bytes. */
     public static final int BYTES_MAX = 9;
 
     private static final long TOP_BITS = 0x8080808080808080L;
 
     private Varlong() {}
 
-    /** Returns how many bytes a value takes. */
+    /** Returns the encoded length of a value. */
     public static int bytes(long value) {
         // 7 bits a byte: ceil(bits / 7), with one byte for zero.
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
@@ -34,8 +34,8 @@ public final class Varlong {
     }
 
     /**
-     * Reads a value from bytes that were checked. With one access where eight bytes are there: each
-     * access to a segment checks its bounds and its life, which costs more than the rest of this.
+     * Reads a value from validated bytes. It uses one eight-byte access where possible, because the
+     * bounds and liveness checks of each segment access cost more than the decoding.
      */
     public static long read(MemorySegment source, long offset) {
         if (offset <= source.byteSize() - Long.BYTES) {
@@ -48,7 +48,7 @@ public final class Varlong {
         return readBytes(source, offset);
     }
 
-    /** Returns how many bytes a value takes that was checked, without reading all of it. */
+    /** Returns the encoded length of the validated value at an offset, without decoding it. */
     public static int bytesAt(MemorySegment source, long offset) {
         if (offset <= source.byteSize() - Long.BYTES) {
             long lasts = ~source.get(Layouts.U64, offset) & TOP_BITS;
@@ -59,7 +59,7 @@ public final class Varlong {
         return bytes(readBytes(source, offset));
     }
 
-    /** Moves eight groups of seven bits, one in each byte, next to each other. */
+    /** Packs the low seven bits of each of eight bytes into 56 contiguous bits. */
     private static long packed(long groups) {
         long pairs = (groups & 0x007f007f007f007fL) | ((groups & 0x7f007f007f007f00L) >>> 1);
         long fours = (pairs & 0x00003fff00003fffL) | ((pairs & 0x3fff00003fff0000L) >>> 2);
@@ -79,10 +79,10 @@ public final class Varlong {
     }
 
     /**
-     * Reads a value from bytes that may be anything.
+     * Reads a value from bytes that may be corrupt.
      *
-     * @param end where the bytes end
-     * @return the value, or -1 if there is no number in its shortest form before the end
+     * @param end the exclusive end offset of the input
+     * @return the value, or -1 if no valid, shortest encoding ends within the input
      */
     public static long readChecked(MemorySegment source, long offset, long end) {
         long value = 0;

@@ -6,31 +6,31 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in the order of all keys of a store: by bucket, then by key in unsigned bytes. No entry
- * needs to be there: {@code (b + 1, empty)} is the end of bucket {@code b}. The array is not copied
- * and must not be changed.
+ * A key qualified by its bucket, ordered by bucket id and then by unsigned key bytes. It also
+ * serves as a range bound, so the key need not exist: {@code (b + 1, empty)} is the end of bucket
+ * {@code b}. The array is not copied and must not be modified.
  *
- * @param bucket id of the bucket
- * @param key the key's bytes
+ * @param bucket the bucket id
+ * @param key the key bytes
  */
-@SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString look into the array
+@SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString use the array's contents
 public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey> {
 
     private static final byte[] EMPTY = {};
 
-    /** Returns the place of a bucket's first possible key. */
+    /** Returns the smallest possible key of a bucket. */
     public static BucketKey startOf(int bucket) {
         return new BucketKey(bucket, EMPTY);
     }
 
-    /** Returns the place after a bucket's last possible key. */
+    /** Returns the exclusive upper bound of a bucket. */
     public static BucketKey endOf(int bucket) {
         return startOf(bucket + 1);
     }
 
     /**
-     * Returns the first place after a range deletion, from what the operation has as its value: a
-     * key, or nothing if it reaches to the end of the bucket.
+     * Returns the exclusive upper bound of a range deletion, given the operation's value. An empty
+     * value means the end of the bucket.
      */
     public static BucketKey endOfDeletion(int bucket, byte[] value) {
         return value.length == 0 ? endOf(bucket) : new BucketKey(bucket, value);
@@ -48,17 +48,17 @@ public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey>
         return reversed ? of(operation).successor() : of(operation);
     }
 
-    /** Returns the next place after this one. Its key may be one byte too long to be stored. */
+    /** Returns the immediate successor of this key, which may be one byte too long to be stored. */
     public BucketKey successor() {
         return new BucketKey(bucket, Arrays.copyOf(key, key.length + 1));
     }
 
-    /** Returns whether a scan at an operation has yet to cross this as a bound. */
+    /** Returns whether a scan positioned at {@code operation} has not yet crossed this bound. */
     public boolean isAheadOf(Operation operation, boolean reversed) {
         return (compareTo(operation) > 0) != reversed;
     }
 
-    /** Returns the earlier of two places, of which null is the one after all others. */
+    /** Returns the smaller of two keys, where null is greater than every key. */
     public static @Nullable BucketKey earlier(@Nullable BucketKey left, @Nullable BucketKey right) {
         if (left == null || right == null) {
             return left == null ? right : left;
@@ -66,7 +66,7 @@ public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey>
         return left.compareTo(right) <= 0 ? left : right;
     }
 
-    /** Returns the later of two places. */
+    /** Returns the greater of two keys. */
     public static BucketKey later(BucketKey left, BucketKey right) {
         return left.compareTo(right) >= 0 ? left : right;
     }
@@ -77,19 +77,19 @@ public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey>
         return buckets != 0 ? buckets : Arrays.compareUnsigned(key, other.key);
     }
 
-    /** Returns less than, equal to or more than zero as this is before, at or after a key. */
+    /** Compares this key with another, like {@link #compareTo(BucketKey)}. */
     public int compareTo(int otherBucket, byte[] otherKey) {
         int buckets = Integer.compare(bucket, otherBucket);
         return buckets != 0 ? buckets : Arrays.compareUnsigned(key, otherKey);
     }
 
-    /** As above, for a key that lies in native memory. */
+    /** Compares this key with a key in native memory. */
     public int compareTo(int otherBucket, MemorySegment bytes, long offset, int length) {
         int buckets = Integer.compare(bucket, otherBucket);
         return buckets != 0 ? buckets : -Keys.compare(bytes, offset, length, key);
     }
 
-    /** Returns less than, equal to or more than zero as this is before, at or after a key. */
+    /** Compares this key with the key of an operation. */
     public int compareTo(Operation operation) {
         return compareTo(
                 operation.bucket(), operation.bytes(), operation.keyOffset(), operation.keyBytes());

@@ -8,29 +8,29 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * How the buckets of a store are kept: in a bucket of their own, the catalog. The name of a bucket
- * gives its id, and the empty name the next id to give out.
+ * The encoding of the catalog, the internal bucket that lists a store's buckets. It maps each
+ * bucket name to its id, and the empty name to the next id to allocate.
  */
 public final class CatalogLayout {
 
-    /** Id of the bucket with the buckets. On disk: never renumber. */
+    /** The id of the catalog bucket. On disk: never renumber. */
     public static final int CATALOG_ID = 0;
 
     /** Id of the default bucket. On disk: never renumber. */
     public static final int DEFAULT_ID = 1;
 
-    /** The first id that is given out. */
+    /** The first id allocated to a named bucket. */
     public static final int FIRST_ID = 2;
 
     /**
-     * An entry of the catalog.
+     * A catalog entry.
      *
-     * @param name of the bucket; empty for the next id to give out
-     * @param id of the bucket, at least {@link #FIRST_ID}
+     * @param name the bucket name; empty for the entry with the next id to allocate
+     * @param id the bucket id, at least {@link #FIRST_ID}
      */
     public record CatalogEntry(String name, int id) {
 
-        /** Returns whether this is no bucket, but the next id to give out. */
+        /** Returns whether this entry holds the next id to allocate instead of a bucket. */
         public boolean isNextId() {
             return name.isEmpty();
         }
@@ -47,9 +47,9 @@ public final class CatalogLayout {
     }
 
     /**
-     * Reads an entry, which may be anything.
+     * Decodes and validates an entry.
      *
-     * @return nothing if no store writes such an entry
+     * @return the entry, or empty if it is malformed
      */
     public static Optional<CatalogEntry> decode(byte[] key, byte[] value) {
         if (key.length > LogKV.BUCKET_NAME_BYTES_MAX || value.length != Integer.BYTES) {

@@ -4,8 +4,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search for the newest range deletion that covers a key. For a scan it also finds how far the
- * answer holds in the scan's direction, so that the following keys need no search. Not thread-safe.
+ * A search for the newest range deletion that covers a key. For a scan it also computes how far the
+ * result stays valid in the scan direction, so that the following keys need no search. Not
+ * thread-safe.
  */
 public final class CoverQuery {
 
@@ -21,8 +22,10 @@ public final class CoverQuery {
     private @Nullable BucketKey bound;
 
     /**
+     * Creates a query for a scan.
+     *
      * @param newerThan deletions up to this sequence number may be ignored
-     * @param sequenceMax the newest sequence number that the reader sees
+     * @param sequenceMax the newest sequence number visible to the reader
      */
     public CoverQuery(BucketKey key, long newerThan, long sequenceMax, boolean reversed) {
         this(
@@ -59,7 +62,10 @@ public final class CoverQuery {
         return sequenceMax;
     }
 
-    /** Returns whether deletions up to a sequence number must be searched; notes it if not. */
+    /**
+     * Returns whether deletions with sequence numbers up to {@code newest} must be searched. If
+     * not, records that they were ignored.
+     */
     public boolean needs(long newest) {
         if (newest <= newerThan) {
             ignoredUpTo = Math.max(ignoredUpTo, newest);
@@ -67,7 +73,7 @@ public final class CoverQuery {
         return newest > newerThan;
     }
 
-    /** Reports a key at which the answer may change, on either side of the queried key. */
+    /** Reports a key at which the result may change, on either side of the queried key. */
     public void mayChangeAt(BucketKey boundary) {
         if (bound == null) {
             return;
@@ -94,12 +100,15 @@ public final class CoverQuery {
         return covering;
     }
 
-    /** Returns the end of the answer's key range: exclusive, or inclusive if reversed. */
+    /**
+     * Returns the end of the key range for which the result is valid: exclusive, or inclusive if
+     * reversed.
+     */
     public BucketKey bound() {
         return Objects.requireNonNull(bound);
     }
 
-    /** Returns whether the answer also decides about a later operation of the scan. */
+    /** Returns whether the result also applies to a later operation of the scan. */
     public boolean decides(Operation operation, long sequence) {
         return sequence >= ignoredUpTo && bound().isAheadOf(operation, reversed);
     }

@@ -7,23 +7,28 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Range deletions laid out for one question: which is the newest that covers a key and is not newer
- * than a sequence number. Immutable; may be used by any number of threads; a question allocates
- * nothing.
+ * An index of range deletions for snapshot reads. It finds the newest deletion that covers a key
+ * and is not newer than a given sequence number. Immutable and thread-safe; a lookup does not
+ * allocate.
  *
- * <p>A segment tree (Bentley, 1977) over the stretches between all their bounds: each node has, the
- * newest first, those that cover all of its stretches, but not all of its parent's. What covers a
- * key is then in the nodes from its stretch up to the root, and in each of these O(log n) nodes one
- * search finds the newest that is not too new. A range deletion is in O(log n) nodes at most, and
- * in one or two if others divide it little, while a list for each stretch would take n * n if they
- * lie within each other.
+ * <p>It is a segment tree (Bentley, 1977) over the elementary intervals ("stretches") between the
+ * deletions' bounds. Each node lists, newest first, the deletions that cover its whole range but
+ * not its parent's. The deletions that cover a key are on the path from the key's interval to the
+ * root, so a lookup takes one binary search in each of O(log n) nodes. A deletion is stored in at
+ * most O(log n) nodes, and in one or two if few other bounds fall inside it. A list per interval
+ * would need O(n^2) space for nested deletions.
  */
 final class Covers {
 
-    /** All bounds, ascending, each once. Stretch {@code i} is from the i-th to the next. */
+    /**
+     * The distinct bounds in ascending order. Interval {@code i} runs from bound {@code i} to the
+     * next.
+     */
     private final BucketKey[] bounds;
 
-    /** Where the sequence numbers of a node begin; those of the next one begin where they end. */
+    /**
+     * Each node's start index in {@link #sequences}; its entries end where the next node's start.
+     */
     private final int[] starts;
 
     private final long[] sequences;
@@ -54,7 +59,7 @@ final class Covers {
         }
     }
 
-    /** Returns how many sequence numbers it holds. */
+    /** Returns the number of sequence numbers stored. */
     int size() {
         return sequences.length;
     }
@@ -63,7 +68,9 @@ final class Covers {
         return newest(stretchOf(bucket, key), sequenceMax);
     }
 
-    /** Answers a query whose key some deletion covers, if only one that is too new. */
+    /**
+     * Answers a query. Some deletion must cover its key, though it may be too new to be visible.
+     */
     void search(CoverQuery query) {
         int stretch = stretchOf(query.key().bucket(), query.key().key());
         query.mayChangeAt(bounds[stretch]);
@@ -85,7 +92,10 @@ final class Covers {
         return low - 1;
     }
 
-    /** As above, for a key that lies in native memory. */
+    /**
+     * Returns the sequence number of the newest visible deletion that covers a key in native
+     * memory.
+     */
     long newest(int bucket, MemorySegment bytes, long offset, int length, long sequenceMax) {
         int low = 0;
         int high = bounds.length;
@@ -101,7 +111,9 @@ final class Covers {
     }
 
     /**
-     * @param stretch that the key is in, or -1 if it is before all of them
+     * Searches the path from an interval to the root.
+     *
+     * @param stretch the key's interval, or -1 if the key precedes all intervals
      */
     private long newest(int stretch, long sequenceMax) {
         long newest = RangeDeletions.NOT_COVERED;
@@ -128,7 +140,7 @@ final class Covers {
         return low < end ? sequences[low] : RangeDeletions.NOT_COVERED;
     }
 
-    /** Visits the fewest nodes that together are all stretches of a range deletion. */
+    /** Visits the minimal set of nodes that exactly covers a range deletion. */
     private void forEachNode(RangeDeletion deletion, NodeVisitor visitor) {
         int from = Arrays.binarySearch(bounds, deletion.from()) + bounds.length;
         int to = Arrays.binarySearch(bounds, deletion.to()) + bounds.length;

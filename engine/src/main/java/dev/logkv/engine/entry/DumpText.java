@@ -3,7 +3,7 @@ package dev.logkv.engine.entry;
 import java.io.IOException;
 import java.util.Locale;
 
-/** The text of a dump, written line by line. */
+/** A line-oriented writer for file dumps. */
 public final class DumpText {
 
     private final Appendable out;
@@ -12,9 +12,9 @@ public final class DumpText {
         this.out = out;
     }
 
-    /** Writes a line, formatted in the same way in every locale. */
+    /** Writes one line, formatted with the root locale. */
     @SuppressWarnings(
-            "AnnotateFormatMethod") // its annotation is in a library that the engine does without
+            "AnnotateFormatMethod") // the engine does not depend on the annotation's library
     public void line(String format, Object... values) throws IOException {
         out.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

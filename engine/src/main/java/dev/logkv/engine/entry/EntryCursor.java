@@ -1,24 +1,23 @@
 package dev.logkv.engine.entry;
 
 /**
- * Walks over the operations of one source within a {@link KeyRange}, in internal order: by bucket,
- * by key in unsigned bytes, and the versions of one key from the newest to the oldest. A reversed
- * cursor walks in exactly the opposite order, so it meets the oldest version of a key first.
+ * An internal iterator over the operations of one source within a {@link KeyRange}. It returns them
+ * in internal order: by bucket, by unsigned key bytes, and then from the newest version to the
+ * oldest. A reversed cursor uses exactly the opposite order, so it returns the oldest version of a
+ * key first.
  *
- * <p>Shows all versions, even tombstones and expired values; the reader decides what is visible. A
- * cursor for scans may leave out versions that are older than one that it shows. Starts before the
- * first operation. For one thread.
+ * <p>It returns all versions, including tombstones and expired values; the reader decides which are
+ * visible. A cursor for scans may omit versions older than one that it returns. A new cursor is
+ * positioned before the first operation. Not thread-safe.
  */
 public interface EntryCursor {
 
-    /** Moves to the next operation; false when there is none left. */
+    /** Advances to the next operation; returns false at the end. */
     boolean next();
 
-    /**
-     * Returns the operation that the cursor is at: always the same view, which {@link #next} moves.
-     */
+    /** Returns the current operation. The instance is reused: {@link #next} repositions it. */
     Operation operation();
 
-    /** Returns the sequence number of the operation that the cursor is at. */
+    /** Returns the sequence number of the current operation. */
     long sequence();
 }

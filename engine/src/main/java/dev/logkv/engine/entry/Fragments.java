@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Range deletions, cut into pieces that do not overlap. Each piece has the greatest sequence number
- * of the deletions that cover it. Pieces that meet and have the same number are joined. Ascending.
- * Safe for any number of threads.
+ * Range deletions split into sorted, non-overlapping fragments. Each fragment has the greatest
+ * sequence number of the deletions that cover it. Adjacent fragments with the same sequence number
+ * are coalesced. Immutable and thread-safe.
  *
- * <p>Built by one walk over the deletions in the order of their lower bounds, with those that cover
- * the place of the walk in a heap, the newest on top: O(n log n).
+ * <p>It is built in O(n log n) by one sweep over the deletions in order of their lower bounds. A
+ * heap holds the deletions that cover the sweep position, newest on top.
  */
 final class Fragments {
 
@@ -33,9 +33,9 @@ final class Fragments {
     }
 
     /**
-     * Cuts range deletions.
+     * Splits range deletions into fragments.
      *
-     * @param ordered by their lower bounds; those that cover nothing leave nothing here
+     * @param ordered the deletions, sorted by lower bound; empty ranges produce no fragment
      */
     static Fragments of(List<RangeDeletion> ordered) {
         List<RangeDeletion> pieces = new ArrayList<>();
@@ -85,12 +85,12 @@ final class Fragments {
         return new RangeDeletion(starts[index], ends[index], sequences[index]);
     }
 
-    /** Returns the first place of a piece. */
+    /** Returns the inclusive lower bound of a fragment. */
     BucketKey start(int index) {
         return starts[index];
     }
 
-    /** Returns the first place after a piece. */
+    /** Returns the exclusive upper bound of a fragment. */
     BucketKey end(int index) {
         return ends[index];
     }
@@ -99,7 +99,7 @@ final class Fragments {
         return sequences[index];
     }
 
-    /** Returns the index of the last piece that begins at a key or before it, or -1. */
+    /** Returns the index of the last fragment that starts at or before a key, or -1. */
     int lastFrom(int bucket, byte[] key) {
         int low = 0;
         int high = starts.length;
@@ -114,7 +114,7 @@ final class Fragments {
         return low - 1;
     }
 
-    /** As above, for a key that lies in native memory. */
+    /** Like {@link #lastFrom(int, byte[])}, for a key in native memory. */
     int lastFrom(int bucket, MemorySegment bytes, long offset, int length) {
         int low = 0;
         int high = starts.length;

@@ -4,13 +4,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A set of places, kept as ranges that neither overlap nor touch. For one thread. */
+/** A set of keys, stored as coalesced ranges that neither overlap nor touch. Not thread-safe. */
 public final class JoinedRanges {
 
-    /** The first place after each range, by its first place. */
+    /** Maps each range's inclusive start to its exclusive end. */
     private final NavigableMap<BucketKey, BucketKey> ends = new TreeMap<>();
 
-    /** Adds all places from one to another, the second exclusive. */
+    /** Adds the range {@code [from, to)}. */
     public void add(BucketKey from, BucketKey to) {
         if (from.compareTo(to) >= 0) {
             return;
@@ -35,25 +35,25 @@ public final class JoinedRanges {
         return ends.isEmpty();
     }
 
-    /** Returns whether a place is in the set. */
+    /** Returns whether the set contains a key. */
     public boolean contains(BucketKey place) {
         Map.Entry<BucketKey, BucketKey> before = ends.floorEntry(place);
         return before != null && before.getValue().compareTo(place) > 0;
     }
 
-    /** Returns whether all places of a range are in the set; the second bound is exclusive. */
+    /** Returns whether the set contains all of {@code [from, to)}. */
     public boolean containsAll(BucketKey from, BucketKey to) {
         Map.Entry<BucketKey, BucketKey> before = ends.floorEntry(from);
         return before != null && before.getValue().compareTo(to) >= 0;
     }
 
-    /** Returns whether any place of a range is in the set; the second bound is exclusive. */
+    /** Returns whether the set overlaps {@code [from, to)}. */
     public boolean containsAny(BucketKey from, BucketKey to) {
         Map.Entry<BucketKey, BucketKey> before = ends.lowerEntry(to);
         return before != null && before.getValue().compareTo(from) > 0;
     }
 
-    /** Returns the first place after each range, by the first place of the range. */
+    /** Returns the ranges in key order, each as its inclusive start and exclusive end. */
     public Iterable<Map.Entry<BucketKey, BucketKey>> all() {
         return ends.entrySet();
     }

@@ -19,7 +19,7 @@ public record KeySpan(BucketKey from, BucketKey to) {
         return new KeySpan(first, successor(last));
     }
 
-    /** Returns the least valid key after a key. */
+    /** Returns the smallest valid key greater than the given one. */
     private static BucketKey successor(BucketKey place) {
         byte[] key = place.key();
         byte[] next =

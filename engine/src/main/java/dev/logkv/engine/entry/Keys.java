@@ -4,20 +4,20 @@ import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Compares keys where they lie, eight bytes at a time and without an allocation. Keys are ordered
- * by unsigned bytes; a key that is the beginning of another comes first.
+ * Compares keys in place, eight bytes at a time and without allocating. The order is lexicographic
+ * by unsigned bytes, so a key sorts before any key that it is a prefix of.
  *
- * <p>Keys in segments are expected in native memory, keys in arrays come as {@code byte[]}: a call
- * site that sees both native and heap segments costs several times as much.
+ * <p>Pass only native memory as a {@code MemorySegment}, and heap keys as {@code byte[]}: a call
+ * site that sees both native and heap segments is several times slower.
  */
 public final class Keys {
 
     private Keys() {}
 
     /**
-     * Returns the first eight bytes of a key as a big-endian number, zeros after its end. Of two
-     * keys the one with the lower prefix (unsigned) comes first; equal prefixes say nothing about
-     * keys of different length or of more than eight bytes.
+     * Returns the first eight bytes of a key as a big-endian number, padded with zeros. The key
+     * with the lower prefix (unsigned) sorts first. Equal prefixes do not determine the order of
+     * keys that differ in length or are longer than eight bytes.
      */
     public static long prefix(MemorySegment bytes, long offset, int length) {
         if (length >= Long.BYTES) {
@@ -30,15 +30,15 @@ public final class Keys {
         return prefix;
     }
 
-    /** Returns the first eight bytes of a key in an array as a number, as above. */
+    /** Returns the first eight bytes of a key as a big-endian number, padded with zeros. */
     public static long prefix(byte[] key) {
         return prefix(key, 0);
     }
 
     /**
-     * Returns eight bytes of a key in an array as a number, as above.
+     * Returns eight bytes of a key as a big-endian number, padded with zeros.
      *
-     * @param from the first of them, at most the length of the key
+     * @param from the index of the first byte, at most the key's length
      */
     public static long prefix(byte[] key, int from) {
         if (key.length - from >= Long.BYTES) {
@@ -51,7 +51,7 @@ public final class Keys {
         return prefix;
     }
 
-    /** Returns whether two keys of one length are equal. */
+    /** Returns whether two keys of the same length are equal. */
     public static boolean equal(
             MemorySegment left,
             long leftOffset,
@@ -73,7 +73,9 @@ public final class Keys {
         return true;
     }
 
-    /** Returns whether the key at an offset, of the same length, equals one in an array. */
+    /**
+     * Returns whether the key at an offset equals {@code right}. Both must have the same length.
+     */
     public static boolean equal(MemorySegment left, long leftOffset, byte[] right) {
         int at = 0;
         for (; at + Long.BYTES <= right.length; at += Long.BYTES) {
@@ -90,10 +92,7 @@ public final class Keys {
         return true;
     }
 
-    /**
-     * Returns less than, equal to or more than zero as the left key is before, at or after the
-     * right.
-     */
+    /** Compares two keys in native memory; the result is negative if the left key sorts first. */
     public static int compare(
             MemorySegment left,
             long leftOffset,
@@ -113,14 +112,14 @@ public final class Keys {
     }
 
     /**
-     * Returns less than, equal to or more than zero as the left key is before, at or after the
-     * right.
+     * Compares a key in native memory with an array; the result is negative if the left key sorts
+     * first.
      */
     public static int compare(MemorySegment left, long leftOffset, int leftLength, byte[] right) {
         return compare(left, leftOffset, leftLength, right, 0);
     }
 
-    /** Does the same for keys whose first bytes are known to be equal. */
+    /** Compares two keys whose first {@code equalBytes} bytes are known to be equal. */
     public static int compare(
             MemorySegment left, long leftOffset, int leftLength, byte[] right, int equalBytes) {
         int length = Math.min(leftLength, right.length);
@@ -150,7 +149,7 @@ public final class Keys {
             MemorySegment right,
             long rightOffset,
             int rightLength) {
-        // Where one key ends within the prefix, the other goes on with zeros or ends too.
+        // If one key ends within the prefix, the rest of the other key's prefix is zeros.
         return Math.min(leftLength, rightLength) <= Long.BYTES
                 ? Integer.compare(leftLength, rightLength)
                 : compare(
@@ -162,7 +161,7 @@ public final class Keys {
                         rightLength - Long.BYTES);
     }
 
-    /** Returns how many bytes two keys have in common at their beginning. */
+    /** Returns the length of the longest common prefix of two keys. */
     public static int commonBytes(
             MemorySegment left,
             long leftOffset,

@@ -3,14 +3,14 @@ package dev.logkv.engine.entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that could not be read while what is whole of a damaged store was.
+ * Data that could not be read while salvaging a corrupt store.
  *
- * @param file the damaged or missing file's name
- * @param offset where the damage begins, in bytes
- * @param problem what was expected there and what was found
- * @param operations how many operations are missing, or {@link #UNKNOWN}
- * @param from the first place that they may be on, or null for any
- * @param to the last place that they may be on, inclusive, or null for any
+ * @param file the name of the corrupt or missing file
+ * @param offset the byte offset at which the corruption starts
+ * @param problem the expected and the actual contents
+ * @param operations the number of lost operations, or {@link #UNKNOWN}
+ * @param from the smallest key that may be affected, or null if unbounded
+ * @param to the greatest key that may be affected, inclusive, or null if unbounded
  */
 public record Loss(
         String file,
@@ -20,15 +20,15 @@ public record Loss(
         @Nullable BucketKey from,
         @Nullable BucketKey to) {
 
-    /** Instead of a number of operations: nobody knows how many. */
+    /** The value of {@link #operations} if the number is unknown. */
     public static final long UNKNOWN = -1;
 
-    /** Returns a loss that may be of any key. */
+    /** Returns a loss that may affect any key. */
     public static Loss anywhere(String file, long offset, String problem, long operations) {
         return new Loss(file, offset, problem, operations, null, null);
     }
 
-    /** Returns what is missing in all when the same damage was met once more. */
+    /** Combines this loss with another one caused by the same corruption. */
     public Loss and(Loss more) {
         if (operations == UNKNOWN || more.operations == UNKNOWN) {
             return operations == UNKNOWN ? more : this;

@@ -4,25 +4,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over several sources as if they were one, in internal order or in its reverse. Sources are
- * memtables and tables. The cursor shows all versions of a key. No two sources have the same
- * sequence number on a key.
+ * A merging iterator over memtable and table cursors, in internal order or its reverse. It returns
+ * all versions of a key. No two sources may have the same sequence number for a key.
  *
- * <p><b>How.</b> The sources that are not at their end form a binary heap, with the next operation
- * at the top. A step moves the top source and lets it sink to its new place. The top source mostly
- * stays at the top, because most of a store is in its oldest run, and neighbours were often written
- * together. So the heap remembers which source is second. A step that leaves the top where it is
- * then costs one comparison, however many sources there are. Any other step costs at most two
- * comparisons for each level of the heap.
+ * <p>The sources that are not exhausted form a binary heap with the next operation on top. A step
+ * advances the top source and sifts it down. The top source usually stays on top, because most of a
+ * store is in its oldest sorted run and adjacent keys are often written together. The heap
+ * therefore caches which source is second. A step that keeps the same source on top costs one
+ * comparison, regardless of the number of sources. Any other step costs at most two comparisons per
+ * heap level.
  *
- * <p>Each source has the bucket and the first eight bytes of its key as numbers, so most
- * comparisons read neither keys nor cursors. Keys are compared only if these are equal, and
+ * <p>Each source caches its bucket and the first eight bytes of its key as numbers, so most
+ * comparisons read neither keys nor cursors. Full keys are compared only if these are equal, and
  * sequence numbers only if the keys are equal.
  *
- * <p>A loser tree would need fewer comparisons if the sources alternated: one for each level. But
- * it would also need that many if one source leads, which is the common case here.
+ * <p>A loser tree would need only one comparison per level when the sources alternate. But it needs
+ * just as many when one source stays in front, which is the common case here.
  *
- * <p>A step allocates nothing. For one thread, as its sources.
+ * <p>A step does not allocate. Not thread-safe.
  */
 public final class MergingCursor implements EntryCursor {
 
@@ -30,15 +29,17 @@ public final class MergingCursor implements EntryCursor {
 
     private final boolean reversed;
 
-    /** In the given order; null for those that are at their end. */
+    /** The sources in the order given; null where a source is exhausted. */
     private final @Nullable Source[] sources;
 
-    /** The sources that are not at their end; none comes after its children 2i+1 and 2i+2. */
+    /**
+     * The sources that are not exhausted; element i never sorts after its children 2i+1 and 2i+2.
+     */
     private final Source[] heap;
 
     private int size;
 
-    /** The index of the second source in the heap, 1 or 2; 0 if it is not known. */
+    /** The heap index of the second source, 1 or 2; 0 if unknown. */
     private int second;
 
     private boolean started;
@@ -54,10 +55,10 @@ public final class MergingCursor implements EntryCursor {
     }
 
     /**
-     * Returns a cursor over all operations of some sources. A single source is returned as it is.
+     * Returns a cursor that merges the given sources. A single source is returned unwrapped.
      *
-     * @param sources before their first operation, all in the same direction
-     * @param reversed whether that is the reverse of internal order
+     * @param sources unstarted cursors, all in the same direction
+     * @param reversed whether that direction is the reverse of internal order
      */
     public static EntryCursor of(List<? extends EntryCursor> sources, boolean reversed) {
         return sources.size() == 1
@@ -76,10 +77,11 @@ public final class MergingCursor implements EntryCursor {
 
     /**
      * Skips operations up to a bound, as {@link SkippingCursor#skip} does. A source skips only as
-     * far as all older ones did, so a tombstone is never skipped without what it shadows.
+     * far as all older ones did, so a tombstone is never skipped without the versions that it
+     * shadows.
      *
-     * @param firstHidden the sources from this one on skip whatever their sequence numbers
-     * @return whether the cursor is at an operation
+     * @param firstHidden sources from this index on skip regardless of sequence numbers
+     * @return whether the cursor is positioned at an operation
      */
     public boolean skip(BucketKey bound, long upTo, int firstHidden) {
         BucketKey reached = bound;
@@ -175,7 +177,7 @@ public final class MergingCursor implements EntryCursor {
         }
     }
 
-    /** Puts a source at an index, or further down if a child there comes before it. */
+    /** Places a source at a heap index and sifts it down. */
     private void sink(int index, Source source) {
         int at = index;
         while (2 * at + 1 < size) {
@@ -216,13 +218,13 @@ public final class MergingCursor implements EntryCursor {
         return keys != 0 ? keys : Long.compare(right.cursor.sequence(), left.cursor.sequence());
     }
 
-    /** A cursor, with those parts of its operation that comparisons need. */
+    /** A cursor with the cached fields of its current operation that comparisons need. */
     private static final class Source {
 
         private final EntryCursor cursor;
         private final int index;
 
-        /** The operation that the cursor is at; empty before its first step. */
+        /** The current operation; empty before the first step. */
         private Operation operation = UNSTARTED;
 
         private int bucket;
@@ -233,7 +235,10 @@ public final class MergingCursor implements EntryCursor {
             this.index = index;
         }
 
-        /** Reads what comparisons need. The last remaining source is never compared. */
+        /**
+         * Refreshes the cached fields. Not needed for the last remaining source, which is never
+         * compared.
+         */
         void load() {
             bucket = operation.bucket();
             prefix = Keys.prefix(operation.bytes(), operation.keyOffset(), operation.keyBytes());

@@ -6,8 +6,9 @@ import dev.logkv.engine.codec.Varint;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A view of one operation in the bytes of a file. {@link #at} moves it to an operation, and the
- * other methods return its parts. One view is reused for many operations. For one thread.
+ * A flyweight over one encoded operation (put, delete or range deletion) in a log segment or table.
+ * {@link #at} positions it, and the accessors return the decoded fields. One instance is reused for
+ * many operations. Not thread-safe.
  *
  * <pre>
  * operation  := kind u8, bucket varint, keyBytes varint,
@@ -16,20 +17,20 @@ import java.lang.foreign.MemorySegment;
  *               key, [value]             or a ValuePointer, if kind is one of PUT_SEPARATED
  * </pre>
  *
- * The key and the value of a DELETE_RANGE are the bounds of the range. Pointers are only in tables,
- * and operations of this kind only in the log.
+ * The key and the value of a DELETE_RANGE are the bounds of the range. DELETE_RANGE operations
+ * occur only in the log, and value pointers only in tables.
  */
 public final class Operation {
 
-    /** The most bytes that an operation has before its key. */
+    /** The maximum size of the header, which precedes the key. */
     public static final int HEAD_BYTES_MAX = 1 + 3 * Varint.BYTES_MAX + Long.BYTES;
 
-    /** What {@link #expiryMillis} returns when the operation does not expire. */
+    /** The value of {@link #expiryMillis()} for an operation that does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private MemorySegment bytes = MemorySegment.NULL;
 
-    /** The fewest bytes of an operation: kind, bucket, and the length of an empty key. */
+    /** The minimum size of an operation: kind, bucket, and the length of an empty key. */
     public static final int BYTES_MIN = 3;
 
     private byte kind;
@@ -39,7 +40,7 @@ public final class Operation {
     private long expiryMillis;
     private long keyOffset;
 
-    /** Moves to the operation that begins at an offset. The bytes must have been checked. */
+    /** Decodes the operation at an offset. The bytes must have been validated. */
     public Operation at(MemorySegment bytes, long offset) {
         this.bytes = bytes;
         long head = commonHead(bytes, offset);
@@ -57,10 +58,10 @@ public final class Operation {
     }
 
     /**
-     * Returns the first eight bytes of an operation if it has the most common form, and else 0: a
-     * put that does not expire, in one of the first 128 buckets, with a key length of one byte and
-     * a value length of one or two. Each access to a segment checks its bounds and whether it is
-     * still open. This form needs one access, and the general form five.
+     * Returns the first eight bytes of an operation if it has the most common form, otherwise 0.
+     * That form is a put without expiry, in one of the first 128 buckets, with a one-byte key
+     * length and a one- or two-byte value length. It takes one memory access instead of five, each
+     * of which checks the segment's bounds and liveness.
      */
     private static long commonHead(MemorySegment bytes, long offset) {
         long head = offset > bytes.byteSize() - Long.BYTES ? 0 : bytes.get(Layouts.U64, offset);
@@ -114,7 +115,7 @@ public final class Operation {
         keyOffset = at;
     }
 
-    /** Moves to the operation that another view is at. */
+    /** Positions this instance at the same operation as {@code other}. */
     public void copyFrom(Operation other) {
         bytes = other.bytes;
         kind = other.kind;
@@ -139,7 +140,7 @@ public final class Operation {
         return bucket;
     }
 
-    /** Returns where the key begins in {@link #bytes}. */
+    /** Returns the offset of the key in {@link #bytes}. */
     public long keyOffset() {
         return keyOffset;
     }
@@ -148,17 +149,19 @@ public final class Operation {
         return keyBytes;
     }
 
-    /** Returns whether the value is in a segment, and a {@link ValuePointer} in its place. */
+    /**
+     * Returns whether the value is in the value log, with a {@link ValuePointer} stored instead.
+     */
     public boolean isSeparated() {
         return OperationKind.isSeparated(kind);
     }
 
-    /** Returns where the value begins in {@link #bytes}, or the pointer to it. */
+    /** Returns the offset of the value, or of its pointer, in {@link #bytes}. */
     public long valueOffset() {
         return keyOffset + keyBytes;
     }
 
-    /** Returns the length of the value, wherever it is; 0 if there is none. */
+    /** Returns the length of the value, whether inline or separated; 0 if there is none. */
     public int valueBytes() {
         return valueBytes;
     }
@@ -168,18 +171,18 @@ public final class Operation {
         return expiryMillis;
     }
 
-    /** Returns where the operation ends in {@link #bytes}. */
+    /** Returns the offset just past the operation in {@link #bytes}. */
     public long end() {
         return keyOffset + keyBytes + storedBytes(kind, valueBytes);
     }
 
-    /** Returns how many bytes this takes together with its value, wherever that is. */
+    /** Returns the size that this operation has with its value inline. */
     public long wholeBytes() {
         byte whole = isSeparated() ? OperationKind.whole(kind) : kind;
         return (long) headBytes(whole) + keyBytes + valueBytes;
     }
 
-    /** Returns how many bytes are before the key if this is written with a given kind. */
+    /** Returns the size of the header if this operation is encoded with the given kind. */
     public int headBytes(byte kind) {
         int count = 1 + Varint.bytes(bucket) + Varint.bytes(keyBytes);
         if (OperationKind.hasValue(kind)) {
@@ -188,7 +191,7 @@ public final class Operation {
         return count;
     }
 
-    /** Writes this with a given kind, up to the end of its key. */
+    /** Writes the header, with the given kind, and the key. */
     public void writeHead(MemorySegment target, long offset, byte kind) {
         target.set(Layouts.U8, offset, kind);
         long at = Varint.write(target, offset + 1, bucket);
@@ -203,7 +206,7 @@ public final class Operation {
         MemorySegment.copy(bytes, keyOffset, target, at, keyBytes);
     }
 
-    /** Returns whether a read at a time finds a value in this operation. */
+    /** Returns whether this is a put that has not expired at the given time. */
     public boolean isLiveAt(long nowMillis) {
         return OperationKind.isPut(kind) && expiryMillis > nowMillis;
     }
@@ -216,8 +219,8 @@ public final class Operation {
     }
 
     /**
-     * Returns whether the operation at an offset is on a key. Needs no view, for point reads that
-     * allocate nothing.
+     * Returns whether the operation at an offset has the given bucket and key. Static, so that
+     * point reads need not allocate an instance.
      */
     public static boolean isOn(MemorySegment bytes, long offset, int bucket, byte[] key) {
         long head = commonHead(bytes, offset);
@@ -245,7 +248,7 @@ public final class Operation {
         return Keys.equal(bytes, at, key);
     }
 
-    /** Returns where the operation at an offset ends. Needs no view either. */
+    /** Returns the end offset of the operation at an offset, without needing an instance. */
     public static long endOf(MemorySegment bytes, long offset) {
         long head = commonHead(bytes, offset);
         if (head != 0) {
@@ -267,7 +270,7 @@ public final class Operation {
     }
 
     /**
-     * Writes all of an operation but its value.
+     * Writes the header and the key of an operation.
      *
      * @param expiryMillis for {@link OperationKind#PUT_EXPIRING} only
      * @return the index after the key
@@ -282,7 +285,7 @@ public final class Operation {
             long expiryMillis) {
         target[index] = kind;
         boolean isCommon = kind == OperationKind.PUT && (bucket | key.length | valueBytes) < 0x80;
-        if (isCommon) { // each number in one byte, see readCommonHead
+        if (isCommon) { // each varint takes one byte; see commonHead
             target[index + 1] = (byte) bucket;
             target[index + 2] = (byte) key.length;
             target[index + 3] = (byte) valueBytes;
@@ -304,10 +307,9 @@ public final class Operation {
     }
 
     /**
-     * Checks whether bytes, which may be damaged, are complete operations of the log, one after the
-     * other.
+     * Validates that possibly corrupt bytes are a sequence of complete log operations.
      *
-     * @return how many there are, or -1 if they are not
+     * @return the number of operations, or -1 if the bytes are malformed
      */
     public static int countChecked(MemorySegment bytes, long from, long to) {
         int count = 0;
@@ -324,21 +326,21 @@ public final class Operation {
     }
 
     /**
-     * Checks whether bytes, which may be damaged, begin with a complete operation of a table.
+     * Validates that possibly corrupt bytes start with a complete table operation.
      *
-     * @param from where it begins, before {@code to}
-     * @return where it ends, at most {@code to}, or -1 if it is not one
+     * @param from the start offset, less than {@code to}
+     * @return the end offset, at most {@code to}, or -1 if the bytes are malformed
      */
     public static long tabledEndChecked(MemorySegment bytes, long from, long to) {
         boolean known = OperationKind.isTabled(bytes.get(Layouts.U8, from));
         return known ? endChecked(bytes, from, to) : -1;
     }
 
-    /** Does the same for an operation whose kind was checked. */
+    /** Validates an operation whose kind is valid, and returns its end offset or -1. */
     private static long endChecked(MemorySegment bytes, long from, long to) {
         byte kind = bytes.get(Layouts.U8, from);
         int bucket = Varint.readChecked(bytes, from + 1, to);
-        if (bucket < 0 || bucket == Integer.MAX_VALUE) { // there is no place after the last bucket
+        if (bucket < 0 || bucket == Integer.MAX_VALUE) { // BucketKey.endOf would overflow
             return -1;
         }
         long at = from + 1 + Varint.bytes(bucket);
@@ -364,7 +366,7 @@ public final class Operation {
         return at <= to ? at : -1;
     }
 
-    /** Returns how many bytes an operation has after its key: its value, or the pointer to it. */
+    /** Returns the number of bytes after the key: the size of the value or of its pointer. */
     public static int storedBytes(byte kind, int valueBytes) {
         return kind < OperationKind.PUT_SEPARATED ? valueBytes : ValuePointer.BYTES;
     }

@@ -1,6 +1,6 @@
 package dev.logkv.engine.entry;
 
-/** What an operation does to its key. On disk: never renumber. */
+/** The type tag of an operation, like RocksDB's value type. On disk: never renumber. */
 public final class OperationKind {
 
     /** Stores a value. */
@@ -13,25 +13,25 @@ public final class OperationKind {
     public static final byte DELETE = 3;
 
     /**
-     * Removes all keys of a range. Its lower bound, inclusive, takes the place of the key, and its
-     * upper bound, exclusive, that of the value. An empty upper bound means the end of the bucket.
+     * Removes all keys in a range. The key field holds the inclusive lower bound, and the value
+     * field the exclusive upper bound. An empty upper bound means the end of the bucket.
      */
     public static final byte DELETE_RANGE = 4;
 
-    /** Stores a value that is in a segment; a {@link ValuePointer} takes its place. */
+    /** A put whose value is in the value log; the value field holds a {@link ValuePointer}. */
     public static final byte PUT_SEPARATED = 5;
 
-    /** Stores a value that is in a segment and expires. */
+    /** Like {@link #PUT_SEPARATED}, with an expiry time. */
     public static final byte PUT_SEPARATED_EXPIRING = 6;
 
     private OperationKind() {}
 
-    /** Returns whether a byte is a kind that the log may have. */
+    /** Returns whether a byte is a valid kind in the log. */
     static boolean isLogged(byte kind) {
         return kind >= PUT && kind <= DELETE_RANGE;
     }
 
-    /** Returns whether a byte is a kind that tables may have among their entries. */
+    /** Returns whether a byte is a valid kind for a table entry. */
     static boolean isTabled(byte kind) {
         return kind >= PUT && kind <= PUT_SEPARATED_EXPIRING && kind != DELETE_RANGE;
     }
@@ -41,32 +41,32 @@ public final class OperationKind {
         return kind == DELETE || kind == DELETE_RANGE;
     }
 
-    /** Returns whether an operation of this kind has a pointer in the place of its value. */
+    /** Returns whether an operation of this kind has a value pointer instead of a value. */
     public static boolean isSeparated(byte kind) {
         return kind >= PUT_SEPARATED;
     }
 
-    /** Returns whether an operation of this kind says when it expires. */
+    /** Returns whether an operation of this kind has an expiry time. */
     public static boolean expires(byte kind) {
         return kind == PUT_EXPIRING || kind == PUT_SEPARATED_EXPIRING;
     }
 
-    /** Returns the kind with a pointer in the place of the value. */
+    /** Returns the corresponding kind of put with a value pointer. */
     public static byte separated(byte kind) {
         return expires(kind) ? PUT_SEPARATED_EXPIRING : PUT_SEPARATED;
     }
 
-    /** Returns the kind with the value in its place. */
+    /** Returns the corresponding kind of put with an inline value. */
     public static byte whole(byte kind) {
         return expires(kind) ? PUT_EXPIRING : PUT;
     }
 
-    /** Returns whether an operation of this kind carries a value. */
+    /** Returns whether an operation of this kind has a value field. */
     public static boolean hasValue(byte kind) {
         return kind != DELETE;
     }
 
-    /** Returns whether an operation of this kind stores a value that reads can find. */
+    /** Returns whether this kind is a put, with an inline or a separated value. */
     public static boolean isPut(byte kind) {
         return kind != DELETE && kind != DELETE_RANGE;
     }

@@ -5,12 +5,12 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.Locale;
 
-/** Operations and keys in words, for dumps and reports. */
+/** Formats operations and keys for dumps and reports. */
 public final class OperationText {
 
     private OperationText() {}
 
-    /** Returns an operation in words. */
+    /** Returns a human-readable description of an operation. */
     public static String of(Operation operation) {
         MemorySegment bytes = operation.bytes();
         String key = PrintableBytes.of(bytes, operation.keyOffset(), operation.keyBytes());
@@ -45,7 +45,7 @@ public final class OperationText {
         };
     }
 
-    /** Returns a place in words. */
+    /** Returns a human-readable description of a bucket and key. */
     public static String of(BucketKey place) {
         return "bucket %s, key %s".formatted(place.bucket(), PrintableBytes.of(place.key()));
     }

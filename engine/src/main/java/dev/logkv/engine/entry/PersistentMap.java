@@ -16,7 +16,7 @@ public final class PersistentMap<V> {
 
         private final BucketKey key;
 
-        /** The key's bucket and first bytes, so that most comparisons read no other object. */
+        /** The key's bucket and prefix, cached so that most comparisons read no other object. */
         private final int bucket;
 
         private final long prefix;
@@ -24,7 +24,7 @@ public final class PersistentMap<V> {
         private final @Nullable Node<V> left;
         private final @Nullable Node<V> right;
 
-        /** Kept here so that balancing reads no node beside the updated path. */
+        /** Cached so that rebalancing reads no node outside the updated path. */
         private final byte leftHeight;
 
         private final byte rightHeight;
@@ -41,7 +41,7 @@ public final class PersistentMap<V> {
             this.rightHeight = 0;
         }
 
-        /** Copies an entry, with other children. */
+        /** Copies an entry with new children. */
         private Node(
                 Node<V> entry,
                 @Nullable Node<V> left,

@@ -3,19 +3,18 @@ package dev.logkv.engine.entry;
 import dev.logkv.engine.codec.Bytes;
 
 /**
- * The removal of all keys of a range. It hides every operation on these keys that has a lower
- * sequence number.
+ * A range tombstone. It hides every operation in its key range that has a lower sequence number.
  *
- * @param from the first place that it covers
- * @param to the first place after it
- * @param sequence its sequence number, at least 1
+ * @param from the lower bound, inclusive
+ * @param to the upper bound, exclusive
+ * @param sequence the sequence number, at least 1
  */
 public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
 
     /**
-     * Copies one out of an operation.
+     * Decodes a range deletion, copying its bounds.
      *
-     * @param operation of kind {@link OperationKind#DELETE_RANGE}
+     * @param operation an operation of kind {@link OperationKind#DELETE_RANGE}
      */
     public static RangeDeletion of(Operation operation, long sequence) {
         byte[] end = Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
@@ -25,7 +24,7 @@ public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
                 sequence);
     }
 
-    /** Returns the part of this between two places, which may be empty. */
+    /** Returns the intersection with {@code [lower, upper)}, which may be empty. */
     RangeDeletion clippedTo(BucketKey lower, BucketKey upper) {
         boolean startsBefore = from.compareTo(lower) < 0;
         boolean endsAfter = to.compareTo(upper) > 0;
@@ -38,7 +37,7 @@ public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
         return from.compareTo(other.from) <= 0 && to.compareTo(other.to) >= 0;
     }
 
-    /** Tells a query about this deletion, and returns whether it covers the key. */
+    /** Applies this deletion to a query, and returns whether the query's key is covered. */
     boolean answers(CoverQuery query) {
         query.mayChangeAt(from);
         query.mayChangeAt(to);
@@ -48,7 +47,7 @@ public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
         return query.isCovered();
     }
 
-    /** Returns whether there is no place between the two. */
+    /** Returns whether the range contains no key. */
     boolean isEmpty() {
         return from.compareTo(to) >= 0;
     }

@@ -6,12 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The range deletions of a memtable, in sequence order. One thread appends, and any number read.
+ * The range deletions of a memtable, in sequence order. Supports one writer and any number of
+ * concurrent readers.
  *
- * <p>Appending does not sort. A reader checks the newest few deletions one by one, and stops at
- * those that are older than the operation in question. Only if it needs more does it sort them into
+ * <p>Appending does not sort. A reader checks the newest few deletions one by one, and stops at the
+ * first that is older than the operation being read. Only if it needs more does it sort them into
  * groups, each at least twice as large as the next newer one. A deletion is thus sorted O(log n)
- * times, and a search looks into O(log n) groups.
+ * times, and a search visits O(log n) groups.
  */
 public final class RangeDeletionLog {
 
@@ -28,8 +29,9 @@ public final class RangeDeletionLog {
     private record Group(RangeDeletions sorted, int start, int end, @Nullable Group older) {}
 
     /**
-     * A deletion, and how many come before it when those directly before it that it contains are
-     * left out. A sliding window deletes ever larger ranges, of which only the last is checked.
+     * A deletion, with a skip link over the deletions directly before it that it contains. {@code
+     * before} is the number of earlier deletions that remain. A sliding window deletes ever larger
+     * ranges, of which only the last must be checked.
      */
     private record Logged(RangeDeletion deletion, int before) {}
 
@@ -42,7 +44,10 @@ public final class RangeDeletionLog {
     private volatile long bytes;
     private volatile @Nullable Group newestGroup;
 
-    /** Searches through all unsorted deletions since the last sort. A lost update is harmless. */
+    /**
+     * The number of searches through all unsorted deletions since the last sort. A lost update is
+     * harmless.
+     */
     private int searches;
 
     /** Appends a deletion that is newer than all others. */
@@ -65,7 +70,7 @@ public final class RangeDeletionLog {
      * RangeDeletions#NOT_COVERED}.
      *
      * @param newerThan deletions up to this sequence number may be ignored
-     * @param sequenceMax the newest sequence number that the reader sees
+     * @param sequenceMax the newest sequence number visible to the reader
      */
     public long covering(int bucket, byte[] key, long newerThan, long sequenceMax) {
         CoverQuery query = CoverQuery.ofPoint(new BucketKey(bucket, key), newerThan, sequenceMax);
@@ -98,7 +103,10 @@ public final class RangeDeletionLog {
         }
     }
 
-    /** Returns the deletions after one sequence number and up to another, oldest first. */
+    /**
+     * Returns the deletions with sequence numbers in {@code (newerThan, sequenceMax]}, oldest
+     * first.
+     */
     public List<RangeDeletion> between(long newerThan, long sequenceMax) {
         int end = countUpTo(sequenceMax);
         return range(countUpTo(newerThan), end);

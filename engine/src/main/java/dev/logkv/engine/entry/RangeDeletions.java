@@ -7,17 +7,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable set of range deletions. It answers two questions: which is the newest one that
- * covers a key, and where does the range that it covers end? Safe for any number of threads.
+ * An immutable, thread-safe set of range deletions. It finds the newest deletion that covers a key,
+ * and the end of the range that it covers.
  *
- * <p>The set is also kept as {@link Fragments}, of which at most one covers a key. One search there
- * answers nearly every question. A second search, in {@link Covers}, follows only if the newest
- * range deletion is too new for the reader, which may be an old snapshot or a read that a writer
- * has overtaken. The first such reader makes them; nothing else allocates.
+ * <p>Nearly every lookup takes one binary search in the non-overlapping {@link Fragments}. A second
+ * search, in {@link Covers}, is needed only if the newest covering deletion is too new for the
+ * reader: an old snapshot, or a read that a writer has overtaken. The first such reader builds that
+ * index; lookups do not otherwise allocate.
  */
 public final class RangeDeletions {
 
-    /** What {@link #covering} returns when there is none: below every sequence number. */
+    /**
+     * The result of {@link #covering} if no deletion covers the key; less than every sequence
+     * number.
+     */
     public static final long NOT_COVERED = 0;
 
     public static final RangeDeletions NONE = new RangeDeletions(List.of());
@@ -26,7 +29,7 @@ public final class RangeDeletions {
     private final Fragments fragments;
     private final long sequenceMax;
 
-    /** Made when first needed. Threads that race make equal ones. */
+    /** Built lazily. Racing threads build equal instances. */
     private volatile @Nullable Covers covers;
 
     private RangeDeletions(List<RangeDeletion> ordered) {
@@ -53,7 +56,7 @@ public final class RangeDeletions {
         return ordered.isEmpty();
     }
 
-    /** Returns all of them, as they were given, ordered by {@code from}. */
+    /** Returns the original, unfragmented deletions, ordered by {@code from}. */
     public List<RangeDeletion> all() {
         return ordered;
     }
@@ -64,8 +67,8 @@ public final class RangeDeletions {
     }
 
     /**
-     * Returns those that a reader at a sequence number can see, within two places, clipped to them.
-     * Takes linear time; reads use {@link #newestWithin} and {@link #search}.
+     * Returns the deletions visible at a sequence number, clipped to {@code [from, to)}. Takes
+     * linear time; reads use {@link #newestWithin} and {@link #search}.
      */
     public List<RangeDeletion> visible(BucketKey from, BucketKey to, long sequenceMax) {
         List<RangeDeletion> visible = new ArrayList<>();
@@ -84,8 +87,8 @@ public final class RangeDeletions {
     }
 
     /**
-     * Returns the sequence number of the newest range deletion that covers a key and that a reader
-     * may see, or {@link #NOT_COVERED}. An operation on the key with a lower one is hidden.
+     * Returns the sequence number of the newest visible deletion that covers a key, or {@link
+     * #NOT_COVERED}. Operations on the key with lower sequence numbers are hidden.
      */
     public long covering(int bucket, byte[] key, long sequenceMax) {
         int index = fragments.lastFrom(bucket, key);
@@ -99,7 +102,7 @@ public final class RangeDeletions {
         return covers().newest(bucket, key, sequenceMax);
     }
 
-    /** As above, for a key that lies in native memory. */
+    /** Like {@link #covering(int, byte[], long)}, for a key in native memory. */
     public long covering(
             int bucket, MemorySegment bytes, long offset, int length, long sequenceMax) {
         int index = fragments.lastFrom(bucket, bytes, offset, length);
@@ -127,7 +130,7 @@ public final class RangeDeletions {
         return parts;
     }
 
-    /** Answers a query with the newest deletion that its reader sees. */
+    /** Answers a query with the newest deletion visible to its reader. */
     public void search(CoverQuery query) {
         BucketKey key = query.key();
         int index = fragments.lastFrom(key.bucket(), key.key());
@@ -150,7 +153,7 @@ public final class RangeDeletions {
         return known;
     }
 
-    /** Returns these cut into pieces that do not overlap. */
+    /** Returns the deletions as non-overlapping fragments. */
     Fragments fragments() {
         return fragments;
     }

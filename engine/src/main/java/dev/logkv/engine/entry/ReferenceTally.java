@@ -5,21 +5,22 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Counts, for each segment, the operations whose values tables point to. A hash table with linear
- * probing; segments are never removed. Counting a value allocates nothing. For one thread.
+ * Counts value pointers, and the bytes that they reference, per segment. It is a hash table with
+ * linear probing, from which segments are never removed. Counting a value does not allocate. Not
+ * thread-safe.
  */
 public final class ReferenceTally {
 
     private static final int SLOTS_FIRST = 16;
 
-    /** Ids of segments; 0, which none has, is an empty slot. */
+    /** Segment ids; 0 is not a valid id and marks an empty slot. */
     private long[] segments = new long[SLOTS_FIRST];
 
     private long[] counts = new long[SLOTS_FIRST];
     private long[] bytes = new long[SLOTS_FIRST];
     private int size;
 
-    /** Counts one operation of some bytes. */
+    /** Counts one operation of the given size. */
     public void add(long segment, long operationBytes) {
         add(segment, 1, operationBytes);
     }
@@ -77,22 +78,22 @@ public final class ReferenceTally {
         bytes = grownBytes;
     }
 
-    /** Returns how many operations of a segment were counted. */
+    /** Returns the number of operations counted for a segment. */
     public long countOf(long segment) {
         return counts[slotOf(segments, segment)];
     }
 
-    /** Returns the length of all operations of a segment that were counted. */
+    /** Returns the total size of the operations counted for a segment. */
     public long bytesOf(long segment) {
         return bytes[slotOf(segments, segment)];
     }
 
-    /** Passes on the ids of all segments that were counted, in no order. */
+    /** Visits the id of every counted segment, in no particular order. */
     public void forEachSegment(LongConsumer consumer) {
         Arrays.stream(segments).filter(segment -> segment != 0).forEach(consumer);
     }
 
-    /** Returns all counts that are not 0, ordered by segment. */
+    /** Returns the non-zero counts, ordered by segment. */
     public List<ValueReference> references() {
         return size == 0
                 ? List.of()

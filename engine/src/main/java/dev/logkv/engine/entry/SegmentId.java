@@ -1,18 +1,18 @@
 package dev.logkv.engine.entry;
 
 /**
- * The id of a segment with values that tables point to. For a segment of the log, it is the number
- * of the segment. For a segment that values were moved into, it is {@link #VALUES_FIRST} plus a
- * number like that of a table. On disk: never change.
+ * The ids by which value pointers refer to segments. The id of a log segment is its segment number.
+ * The id of a value segment, which holds relocated values, is {@link #VALUES_FIRST} plus its file
+ * number, which is allocated like a table's. On disk: never change.
  */
 public final class SegmentId {
 
-    /** Ids of segments that values were moved into begin here. */
+    /** The start of the id range for value segments. */
     private static final long VALUES_FIRST = 1L << 62;
 
     private SegmentId() {}
 
-    /** Returns the id of a segment that values were moved into. */
+    /** Returns the id of the value segment with the given file number. */
     public static long ofValues(long number) {
         return VALUES_FIRST + number;
     }
@@ -22,7 +22,7 @@ public final class SegmentId {
         return id < VALUES_FIRST;
     }
 
-    /** Returns the number in the name of the segment's file. */
+    /** Returns the number in the segment's file name. */
     public static long number(long id) {
         return isOfLog(id) ? id : id - VALUES_FIRST;
     }

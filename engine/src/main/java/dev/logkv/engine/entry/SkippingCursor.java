@@ -1,6 +1,6 @@
 package dev.logkv.engine.entry;
 
-/** A source of a scan, which can skip operations without reading them. */
+/** An input cursor of a scan that can skip operations without reading them. */
 public interface SkippingCursor extends EntryCursor {
 
     /**

@@ -4,7 +4,8 @@ import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The place of a value that is in a segment, not in the table.
+ * The encoding of a value pointer, which a table stores instead of a value that is in the value
+ * log.
  *
  * <pre>
  * pointer := segment u64     see {@link SegmentId}
@@ -17,7 +18,7 @@ public final class ValuePointer {
     /** Shorter values are never separated. */
     public static final int VALUE_BYTES_MIN = 512;
 
-    /** Bytes of a pointer. On disk: never change. */
+    /** The size of a pointer. On disk: never change. */
     public static final int BYTES = 16;
 
     private static final int OFFSET = 8;

@@ -1,11 +1,11 @@
 package dev.logkv.engine.entry;
 
 /**
- * How much of one segment a table points to. Counts whole operations, keys included, so that a
- * segment with no dead values counts as full.
+ * The amount of data in one segment that a table references through value pointers. It counts whole
+ * operations, keys included, so that a segment with no dead values counts as full.
  *
- * @param segment see {@link SegmentId}
- * @param count how many operations
- * @param bytes the length of all of them, with their values
+ * @param segment the segment id; see {@link SegmentId}
+ * @param count the number of operations
+ * @param bytes their total size, including values
  */
 public record ValueReference(long segment, long count, long bytes) {}

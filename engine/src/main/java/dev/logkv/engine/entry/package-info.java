@@ -1,6 +1,10 @@
 /**
- * What the storage layers share: operations, keys and their order, range deletions, cursors over
- * entries, and the cursor that merges several others into one.
+ * The data model shared by the log, memtables and tables. {@link dev.logkv.engine.entry.Operation}
+ * decodes a put or tombstone in place, and {@link dev.logkv.engine.entry.Keys} defines the key
+ * order. {@link dev.logkv.engine.entry.RangeDeletions} indexes range tombstones. {@link
+ * dev.logkv.engine.entry.EntryCursor} is the internal iterator, and {@link
+ * dev.logkv.engine.entry.MergingCursor} merges several of them. Cursors and operations are not
+ * thread-safe.
  */
 @NullMarked
 package dev.logkv.engine.entry;

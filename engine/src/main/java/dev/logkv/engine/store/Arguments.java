@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Checks what callers pass in, before anything is written. */
+/** Validates and converts the arguments of public methods, before anything is written. */
 final class Arguments {
 
     private static final byte[] NONE = {};
@@ -40,7 +40,7 @@ final class Arguments {
         }
     }
 
-    /** Returns the number that a counter has, 0 if there is none. */
+    /** Decodes a counter; an absent value counts as 0. */
     static long counter(byte @Nullable [] value) {
         if (value == null) {
             return 0;
@@ -52,7 +52,7 @@ final class Arguments {
         return ByteBuffer.wrap(value).getLong();
     }
 
-    /** Returns when something expires that has a time to live from now on. */
+    /** Returns the expiry time for a time to live that starts now, rounded up to milliseconds. */
     static long expiryMillis(Duration timeToLive, long nowMillis) {
         if (timeToLive.isZero() || timeToLive.isNegative()) {
             throw new IllegalArgumentException(
@@ -70,7 +70,7 @@ final class Arguments {
         }
     }
 
-    /** Returns when something expires that can be read until a moment. */
+    /** Converts an expiry time to epoch milliseconds, rounding up. */
     static long expiryMillis(Instant expiry) {
         try {
             long millis = expiry.toEpochMilli();
@@ -91,7 +91,7 @@ final class Arguments {
         return next == null ? Operation.NEVER : expiryMillis(next);
     }
 
-    /** Checks a range of keys to be deleted: all of them go, or none. */
+    /** Validates the range of a range deletion, which must not have a limit. */
     static void checkDeletable(Range range) {
         if (range.limit() != Long.MAX_VALUE) {
             throw new IllegalArgumentException(
@@ -102,19 +102,21 @@ final class Arguments {
         checkKey(upperBound(range));
     }
 
-    /** Returns whether no key can lie in a range. */
+    /** Returns whether a range can contain no key. */
     static boolean isEmpty(Range range) {
         byte[] to = range.to();
         return to != null && Arrays.compareUnsigned(lowerBound(range), to) >= 0;
     }
 
-    /** Returns the first key that a range deletion covers. */
+    /** Returns the inclusive lower bound of a range deletion. */
     static byte[] lowerBound(Range range) {
         byte[] from = range.from();
         return from == null ? NONE : from;
     }
 
-    /** Returns the first key after a range deletion, or an empty one where it has no end. */
+    /**
+     * Returns the exclusive upper bound of a range deletion, or an empty array if it is unbounded.
+     */
     static byte[] upperBound(Range range) {
         byte[] to = range.to();
         return to == null ? NONE : to;

@@ -20,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the operations of a batch as they are added, ready for the log. Thread-safe. An operation
- * that throws is not added.
+ * The implementation of {@link Batch}: encodes operations in the log format as they are added.
+ * Thread-safe. An operation that throws is not added.
  */
 final class BatchBuilder implements Batch {
 
@@ -37,7 +37,7 @@ final class BatchBuilder implements Batch {
 
     private Set<StoreBucket> buckets = Set.of();
 
-    /** Times to live count from the moment of their put. */
+    /** A time to live starts when its put is added. */
     private final InstantSource clock;
 
     private byte[] encoded = new byte[FIRST_CAPACITY];
@@ -49,8 +49,10 @@ final class BatchBuilder implements Batch {
     private boolean finished;
 
     /**
-     * @param store that its buckets belong to
-     * @param own is told of each operation, for a transaction that reads its own writes, or null
+     * Creates an empty batch.
+     *
+     * @param store the store that the batch's buckets must belong to
+     * @param own receives each operation so that a transaction can read its own writes, or null
      */
     BatchBuilder(WritePath store, InstantSource clock, @Nullable OwnWrites own) {
         this.store = store;
@@ -148,7 +150,7 @@ final class BatchBuilder implements Batch {
         return add(OperationKind.PUT_EXPIRING, bucket, key, value, expiryMillis);
     }
 
-    /** Adds an operation to any bucket, the catalog's own too. */
+    /** Adds an operation to any bucket, including the catalog. */
     BatchBuilder add(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
         Arguments.checkKey(key);
         Arguments.checkValue(value);
@@ -188,7 +190,10 @@ final class BatchBuilder implements Batch {
         count++;
     }
 
-    /** Adds to a set, which is only allocated once a batch has a second element for it. */
+    /**
+     * Returns the set with an element added. A mutable set is allocated only for the second
+     * element.
+     */
     private static <T> Set<T> with(Set<T> set, T element) {
         if (set.contains(element)) {
             return set;
@@ -201,14 +206,14 @@ final class BatchBuilder implements Batch {
         return grown;
     }
 
-    /** Returns the bytes of a value that was added. They are only to be read. */
+    /** Returns a read-only slice of a value in the batch. */
     MemorySegment value(int from, int bytes) {
         synchronized (lock) {
             return MemorySegment.ofArray(encoded).asSlice(from, bytes).asReadOnly();
         }
     }
 
-    /** Returns a copy of a value that was added. */
+    /** Returns a copy of a value in the batch. */
     byte[] copyOfValue(int from, int bytes) {
         synchronized (lock) {
             return Arrays.copyOfRange(encoded, from, from + bytes);
@@ -244,7 +249,7 @@ final class BatchBuilder implements Batch {
         }
     }
 
-    /** Ends the batch and returns it as what goes into the log. */
+    /** Closes the batch to further operations and returns it as a mutation for the write path. */
     Mutation.Several finish() {
         synchronized (lock) {
             finished = true;

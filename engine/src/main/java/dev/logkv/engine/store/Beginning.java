@@ -7,8 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moment that a snapshot or a transaction reads at. Merges keep what can be seen there. Those
- * of another process do not know of it; so where that writes to the store, the view is kept, too.
+ * The registered sequence number at which a snapshot or transaction reads. Compactions keep the
+ * versions visible at that number. A read-only store also pins the view, because compactions in the
+ * writing process do not know about the registration.
  */
 record Beginning(
         Snapshots snapshots,
@@ -30,7 +31,8 @@ record Beginning(
         if (!parts.health().isForReading()) {
             return of(parts, taking, null);
         }
-        synchronized (snapshots) { // nobody replaces the view between the two
+        synchronized (
+                snapshots) { // keeps refresh from replacing the view between pin and registration
             return of(parts, taking, parts.readPath().new PinnedView());
         }
     }
@@ -39,7 +41,7 @@ record Beginning(
             StoreParts parts,
             Function<Snapshots, Snapshots.Held> taking,
             ReadPath.@Nullable PinnedView pinned) {
-        SkipHints hints = parts.state().view().hints().fork(); // before the sequence number
+        SkipHints hints = parts.state().view().hints().fork(); // must precede the sequence number
         ReadPath path = (pinned == null ? parts.readPath() : pinned.path()).with(hints);
         return new Beginning(
                 parts.snapshots(), taking.apply(parts.snapshots()), path, hints, pinned);
@@ -54,7 +56,7 @@ record Beginning(
         return held.millis();
     }
 
-    /** Lets go of it. Once. */
+    /** Releases the registration, the skip hints and the pinned view. Call it only once. */
     void end() {
         snapshots.release(held);
         hints.close();

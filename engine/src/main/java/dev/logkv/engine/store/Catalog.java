@@ -24,13 +24,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets of a store. They are kept in a bucket of their own, with the id 0, that users cannot
- * reach: the name of a bucket gives its id, and the empty name the next id to give out. So creating
- * and dropping are ordinary batches, with everything that those have: atomic, recovered, visible in
- * snapshots.
+ * Creates, drops and looks up the buckets (column families) of a store. Thread-safe.
  *
- * <p>An id is never given out twice, because what is in a dropped bucket stays in the log for a
- * while.
+ * <p>Buckets are recorded in the internal bucket 0, which maps each name to its id and the empty
+ * name to the next id to allocate. Creating and dropping a bucket are therefore ordinary batches:
+ * atomic, recovered from the log, and visible in snapshots.
+ *
+ * <p>Ids are never reused, because the data of a dropped bucket stays in the log for a while.
  */
 final class Catalog {
 
@@ -44,8 +44,8 @@ final class Catalog {
     }
 
     /**
-     * A slot is added before the commit, so that no lack of memory can come between the log and
-     * this. Changed with this locked.
+     * A slot is added before the commit, so that running out of memory cannot leave a bucket in the
+     * log but not in this map. Modified only while synchronized on this.
      */
     private volatile Map<String, Slot> byName = new ConcurrentHashMap<>();
 
@@ -59,11 +59,11 @@ final class Catalog {
     }
 
     /**
-     * Reads the buckets that the store has: before anybody else calls, and again when another
+     * Loads the buckets from the store. Called before any other method, and again whenever another
      * process may have changed them.
      *
-     * @throws LogKVException.Corruption if that is not what a store writes, though its checksums
-     *     are right
+     * @throws LogKVException.Corruption if the catalog is malformed although its checksums are
+     *     valid
      */
     synchronized void load() {
         Map<String, Slot> stored = new ConcurrentHashMap<>();
@@ -146,7 +146,7 @@ final class Catalog {
         StoreBucket created = new StoreBucket(parts, name, id);
         Slot slot = new Slot();
         byName.put(name, slot);
-        // First: when an error comes after the commit, no other bucket may get the same keys.
+        // Advance first: if an error follows a successful commit, the id must not be reused.
         nextId = id + 1;
         try {
             commit(batch);
@@ -171,14 +171,14 @@ final class Catalog {
                 encodeName(name),
                 Mutation.NO_VALUE,
                 Operation.NEVER);
-        // What is in it goes with it, and merges give the space back.
+        // Delete the bucket's contents; compaction reclaims the space.
         batch.add(
                 OperationKind.DELETE_RANGE,
                 bucket.id(),
                 Mutation.NO_VALUE,
                 Mutation.NO_VALUE,
                 Operation.NEVER);
-        // Writers are turned away first: what is written after the drop would be nowhere.
+        // Reject writers first: data written after the drop would be unreachable.
         bucket.dropping(true);
         try {
             long sequence = commit(batch);
@@ -192,7 +192,7 @@ final class Catalog {
         }
     }
 
-    /** Returns the names, in the order of their bytes. */
+    /** Returns the bucket names, sorted by their UTF-8 bytes. */
     List<String> names() {
         List<String> names = new ArrayList<>(byName.keySet());
         names.removeIf(name -> find(name) == null);
@@ -207,8 +207,9 @@ final class Catalog {
     }
 
     /**
-     * Returns all buckets by their ids, with the number at which that is so. From the store itself:
-     * whoever creates a bucket is in the log before this knows of it.
+     * Returns the bucket names by id, with the sequence number at which they were read. It reads
+     * the store instead of {@link #byName}, because a new bucket reaches the log before it reaches
+     * that map.
      */
     FeedReader.Buckets buckets() {
         Map<Integer, String> names = new HashMap<>();

@@ -10,14 +10,14 @@ import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 
 /**
- * What a store takes from the world around it. Tests put simulations in its place, and then one
- * seed gives one history.
+ * The external dependencies of a store. Tests replace them with simulations, which makes a run
+ * deterministic for a given seed.
  *
- * @param fileSystem where files are
- * @param scheduler who runs the background work
+ * @param fileSystem the file system
+ * @param scheduler runs the background work
  * @param clock wall-clock time, for append times and expiry
- * @param random for store ids and the seeds of hashes
- * @param memory where memtables get theirs
+ * @param random the source of store ids and hash seeds
+ * @param memory the allocator for memtables
  */
 public record Environment(
         FileSystem fileSystem,
@@ -27,10 +27,10 @@ public record Environment(
         MemoryAllocator memory) {
 
     /**
-     * The real world.
+     * Returns the production environment.
      *
-     * @param name of the store, for the names of its threads
-     * @param resources what the store shares with others
+     * @param name the store's name, used in thread names
+     * @param resources the threads and memory shared with other stores
      */
     static Environment real(FileSystem fileSystem, String name, Resources resources) {
         StoreResources shared = StoreResources.of(resources);
@@ -42,7 +42,7 @@ public record Environment(
                 shared.memory());
     }
 
-    /** Set up when a number is asked for: that takes longer than to open a small store. */
+    /** A lazy holder: creating a {@code SecureRandom} takes longer than opening a small store. */
     private static final class Entropy {
         static final SecureRandom SOURCE = new SecureRandom();
     }

@@ -17,9 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when a table or value segment of a read-only store is replaced under its name. A plain
- * copy of a store has the same identity, but gives the same numbers to other files. Not
- * thread-safe.
+ * Detects that a table or value segment of a read-only store was replaced by another file with the
+ * same name. A plain copy of a store has the same store id, but assigns the same numbers to
+ * different files. Not thread-safe.
  */
 final class MappedFiles {
 
@@ -59,7 +59,10 @@ final class MappedFiles {
         }
     }
 
-    /** Forgets the files of earlier versions, once the one that was checked last is shown. */
+    /**
+     * Forgets the files of earlier versions. Call it once the last checked version is visible to
+     * readers.
+     */
     void forgetUnlisted() {
         known.keySet().retainAll(listed);
     }

@@ -17,16 +17,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction has written so far, as it reads it itself. Values stay in the batch. A cursor
- * keeps the immutable {@link #puts} and {@link #overlay}, so it does not see later writes. Not
- * thread-safe.
+ * An index of a transaction's uncommitted writes, so that it can read them, like RocksDB's
+ * WriteBatchWithIndex. The values stay in the batch. A cursor keeps the immutable {@link #puts} and
+ * {@link #overlay}, so it does not see later writes. Not thread-safe.
  */
 final class OwnWrites {
 
     /**
      * A put or a delete.
      *
-     * @param valueFrom where its value begins in the batch
+     * @param valueFrom the offset of the value in the batch
      */
     record Write(boolean isPut, int valueFrom, int valueBytes, long expiryMillis) {
 
@@ -37,26 +37,29 @@ final class OwnWrites {
 
     private static final Write DELETED = new Write(false, 0, 0, Operation.NEVER);
 
-    /** The puts that were not deleted since. */
+    /** The puts that the transaction has not deleted again. */
     private PersistentMap<Write> puts = new PersistentMap<>();
 
     private final Set<BucketKey> deletedKeys = new HashSet<>();
     private final JoinedRanges deletedRanges = new JoinedRanges();
 
-    /** Deleted ranges that are added to {@link #deletedRanges} when that is next needed. */
+    /** Deleted ranges that are added to {@link #deletedRanges} lazily. */
     private final List<KeySpan> rangesToJoin = new ArrayList<>();
 
     /**
-     * The deleted keys and ranges, joined by scans across keys that are dead anyway. Point reads
-     * must not use it: an absent key that the transaction did not delete belongs in the read set.
+     * The deleted keys and ranges, which scans coalesce across keys that are already dead. Point
+     * reads must not use it: an absent key that the transaction did not delete belongs in the read
+     * set.
      */
     private Gaps hidden = Gaps.NONE;
 
-    // Deletions since the last scan, so that a transaction without scans never orders them.
+    // Deletions since the last scan, buffered so that a transaction without scans never sorts them.
     private final List<BucketKey> keysToHide = new ArrayList<>();
     private final List<Gap> rangesToHide = new ArrayList<>();
 
-    /** Adds an operation as the batch has it. The key is retained and must not change. */
+    /**
+     * Records an operation that was added to the batch. The key is retained and must not change.
+     */
     void add(byte kind, int bucket, byte[] key, byte[] value, int valueFrom, long expiryMillis) {
         BucketKey place = new BucketKey(bucket, key);
         if (OperationKind.isPut(kind)) {
@@ -85,7 +88,7 @@ final class OwnWrites {
         return left;
     }
 
-    /** Returns the newest write on a key, or null if the store decides what it has. */
+    /** Returns the transaction's newest write to a key, or null if it has not written the key. */
     @Nullable Write find(int bucket, byte[] key) {
         BucketKey place = new BucketKey(bucket, key);
         Write put = puts.get(place);
@@ -116,7 +119,7 @@ final class OwnWrites {
         return new Overlay(hidden, gap -> hidden = hidden.with(gap));
     }
 
-    /** Returns everything that is changed. */
+    /** Returns all keys and ranges that the transaction writes. */
     WrittenKeys all() {
         WrittenKeys written = new WrittenKeys();
         puts.entries().forEach(put -> written.add(put.key()));

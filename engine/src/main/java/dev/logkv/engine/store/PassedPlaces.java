@@ -6,9 +6,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the log goes on after each batch that a feed has returned and nobody has acknowledged. Of
- * very many it forgets every second one: then more comes again, and nothing is left out. For one
- * thread.
+ * The log positions after each batch that a change feed has returned but the consumer has not
+ * acknowledged. When full, it discards every second position. More batches may then be redelivered,
+ * but none is skipped. Not thread-safe.
  */
 final class PassedPlaces {
 
@@ -16,7 +16,7 @@ final class PassedPlaces {
 
     private final Deque<LogPosition> places = new ArrayDeque<>();
 
-    /** Adds a place that lies after all others. */
+    /** Adds a position, which must follow all others. */
     void add(LogPosition place) {
         if (places.size() == PLACES_MAX) {
             for (int i = 0; i < PLACES_MAX; i += 2) {
@@ -28,9 +28,9 @@ final class PassedPlaces {
     }
 
     /**
-     * Removes all places up to a sequence number, and returns the last of them.
+     * Removes all positions up to a sequence number.
      *
-     * @return null if there is none
+     * @return the last position removed, or null if there is none
      */
     @Nullable LogPosition take(long sequence) {
         LogPosition last = null;

@@ -14,7 +14,10 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the indexes while the log is recovered. Closing frees them, unless they are kept. */
+/**
+ * Rebuilds one memtable per segment during log replay. Closing frees the memtables unless {@link
+ * #keep} was called.
+ */
 final class RecoveredIndexes implements LogSink, AutoCloseable {
 
     private final MemoryAllocator allocator;
@@ -34,7 +37,7 @@ final class RecoveredIndexes implements LogSink, AutoCloseable {
 
     @Override
     public void segment(SegmentHeader header, MemorySegment bytes) {
-        // How many entries there are shows at the end only; indexes that grow are good enough here.
+        // The entry count is not known until the end, so let the memtable grow.
         MemtableMemory memory = new MemtableMemory(allocator, 0);
         memtables.add(new Memtable(memory, bytes, header.firstSequence(), hashSeed, longFrom));
     }
@@ -45,9 +48,9 @@ final class RecoveredIndexes implements LogSink, AutoCloseable {
     }
 
     /**
-     * Returns what a recovered store shows.
+     * Returns the initial view of the recovered store.
      *
-     * @param segments the segments that were indexed, oldest first
+     * @param segments the replayed segments, oldest first
      */
     View view(List<Segment> segments, TableSet tables, SkipHints hints) {
         return new View(
@@ -59,17 +62,17 @@ final class RecoveredIndexes implements LogSink, AutoCloseable {
                 hints);
     }
 
-    /** Returns the indexes, the newest first. */
+    /** Returns the memtables, newest first. */
     Memtable[] memtables() {
         return memtables.reversed().toArray(Memtable[]::new);
     }
 
-    /** Lets go of the oldest one, which stays open, and returns it. */
+    /** Removes and returns the oldest memtable without closing it. */
     Memtable forgetFirst() {
         return memtables.removeFirst();
     }
 
-    /** Hands the indexes over to whoever asked for the view. */
+    /** Transfers ownership of the memtables to the caller of {@link #view}. */
     void keep() {
         kept = true;
     }

@@ -22,10 +22,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the figures of a store. */
+/** Collects the metrics of an open store into a {@link Stats}. */
 final class StatsReport {
 
-    /** For what writers are stopped, and not only slowed. */
+    /** The causes of write stalls that stop writers, as opposed to throttling them. */
     private static final List<Cause> STOPS = List.of(Cause.MEMORY, Cause.SPACE, Cause.LOAD);
 
     private StatsReport() {}
@@ -40,7 +40,7 @@ final class StatsReport {
 
     private static Stats collect(StoreParts parts, int buckets) {
         parts.leaks().look();
-        View view = parts.state().pin(); // the figures of memtables and tables are in them
+        View view = parts.state().pin(); // keeps the memtables and tables open while they are read
         try {
             List<SegmentStats> segments = segments(view);
             long logBytes = segments.stream().mapToLong(SegmentStats::usedBytes).sum();
@@ -59,7 +59,8 @@ final class StatsReport {
                     segments.stream().mapToLong(SegmentStats::entries).sum(),
                     segments.stream().mapToLong(SegmentStats::indexBytes).sum(),
                     parts.options().memoryBudget(),
-                    // The newest bytes; of those that were flushed there are tables.
+                    // The unsynced bytes are the newest; those already flushed are durable in
+                    // tables.
                     Math.min(parts.writePath().unsyncedBytes(), logBytes),
                     parts.writePath().syncs(),
                     parts.writePath().syncedWrites(),

@@ -25,7 +25,10 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An open store, which is its default bucket too. */
+/**
+ * The implementation of {@link LogKV}: an open store, which also acts as its default bucket. It
+ * delegates to the components in {@link StoreParts}. Thread-safe.
+ */
 final class Store extends StoreBucket implements LogKV {
 
     private final StoreParts parts;
@@ -34,7 +37,7 @@ final class Store extends StoreBucket implements LogKV {
     private final Transactions transactions;
     private final StoreFeeds feeds;
 
-    /** Null for a store that is written to. */
+    /** Null unless the store is read-only. */
     private final @Nullable StoreReader reader;
 
     Store(StoreParts parts) {

@@ -51,8 +51,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Puts the parts of an open store together, in the order in which they need each other, and starts
- * the background work. For one store.
+ * Constructs the components of an open store in dependency order, and starts its background tasks.
+ * An instance assembles one store.
  */
 final class StoreAssembly {
 
@@ -68,10 +68,10 @@ final class StoreAssembly {
     private final FinishedSegments finished;
     private final SegmentFactory factory;
 
-    /** Whether the files are another process's, or nobody's. */
+    /** Whether the store is opened read-only; another process may be writing to it. */
     private final boolean forReading;
 
-    // Each has a task run when there is something for it.
+    // Each signal wakes one background task.
     private final Signal toSupply = new Signal();
     private final Signal toRebuild = new Signal();
     private final Signal toSync = new Signal();
@@ -112,17 +112,17 @@ final class StoreAssembly {
         this.factory = new SegmentFactory(directory, floor, finished);
     }
 
-    /** Returns who makes segments; recovery needs it before there is a store. */
+    /** Returns the segment factory, which recovery needs before the store is assembled. */
     SegmentFactory factory() {
         return factory;
     }
 
-    /** Returns who decides what stays of the log's files. */
+    /** Returns the component that retains, recycles or deletes flushed segments. */
     FinishedSegments finished() {
         return finished;
     }
 
-    /** Makes all parts over a log that was recovered, and starts the tasks. */
+    /** Constructs all components on top of a recovered log, and starts the background tasks. */
     StoreParts assemble(RecoveredLog recovered, RecoveredIndexes indexes) {
         Log log = new Log(recovered, forReading ? 0 : options.segmentBytes());
         Scheduler scheduler = environment.scheduler();
@@ -363,7 +363,7 @@ final class StoreAssembly {
         supervisor.supervise(
                 "index-rebuild",
                 () -> {
-                    pages.run(); // takes little, and the other one has next to nothing to do
+                    pages.run(); // cheap, and the rebuilder is almost always idle
                     return rebuilder.run();
                 },
                 toRebuild);
@@ -373,7 +373,7 @@ final class StoreAssembly {
         supervisor.supervise("flush", parts.flush(), toFlush);
     }
 
-    /** Rounds up: only zero switches the background sync off. */
+    /** Rounds up, so that only a zero interval disables the background sync. */
     private static long syncMillis(Duration interval) {
         return interval.plusNanos(999_999).toMillis();
     }

@@ -37,8 +37,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket: checks arguments, knows when it was dropped, and has everything else done by the paths
- * that lead into the log and to the values.
+ * The implementation of {@link Bucket}. It validates arguments, rejects use after the bucket is
+ * dropped, and delegates to the write path and the read path. Thread-safe.
  */
 class StoreBucket implements Bucket {
 
@@ -55,10 +55,10 @@ class StoreBucket implements Bucket {
     private final String name;
     private final int id;
 
-    /** Sequence number of the operation that dropped it. */
+    /** The sequence number of the drop, or {@code Long.MAX_VALUE} while the bucket exists. */
     private volatile long droppedAt = Long.MAX_VALUE;
 
-    /** From the moment a drop begins. */
+    /** Set as soon as a drop starts. */
     private volatile boolean dropping;
 
     StoreBucket(StoreParts parts, String name, int id) {
@@ -77,7 +77,7 @@ class StoreBucket implements Bucket {
     }
 
     /**
-     * Returns a bucket as what it is.
+     * Casts a bucket to its implementation.
      *
      * @throws IllegalArgumentException if it belongs to another store
      */
@@ -94,16 +94,16 @@ class StoreBucket implements Bucket {
     }
 
     /**
-     * Returns the id of a bucket that existed at a sequence number.
+     * Returns the bucket id for a read at a sequence number.
      *
-     * @throws IllegalStateException if it was dropped before
+     * @throws IllegalStateException if the bucket had been dropped by then
      */
     int idAt(long sequence) {
         checkExistsAt(sequence);
         return id;
     }
 
-    /** Turns writers away, or lets them in again when the drop has failed. */
+    /** Starts rejecting writes, or accepts them again after a failed drop. */
     void dropping(boolean dropping) {
         this.dropping = dropping;
     }
@@ -354,7 +354,7 @@ class StoreBucket implements Bucket {
     public @Nullable Entry takeFirst(Range range, Durability durability) {
         transacting.check();
         checkWritable();
-        // So that what the device is asked for is in memory when others wait for the lock.
+        // Read first, so that any disk I/O happens before the write lock is taken.
         if (range.limit() == 0 || first(range) == null) {
             return null;
         }
@@ -392,7 +392,7 @@ class StoreBucket implements Bucket {
         Arguments.checkKey(key);
         transacting.check();
         checkWritable();
-        // So that what the device is asked for is in memory when others wait for the lock.
+        // Read first, so that any disk I/O happens before the write lock is taken.
         readPath.get(id, key, ReadPath.LATEST);
         Update.ExpiryRule expiryRule =
                 expiry.equals(Expiry.never())

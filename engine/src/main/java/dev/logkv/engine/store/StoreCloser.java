@@ -12,24 +12,28 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a store in the order that loses nothing: no more writes, no more background work, the last
- * sync, then files, mappings and memory, and the lock last. Point reads are waited for, but not
- * long, and cursors are not: memory that goes away under them throws {@link IllegalStateException}
- * in their thread, and nothing worse.
+ * Closes a store in an order that loses no data. It stops writes, stops background work, syncs the
+ * log, releases files, mappings and memory, and releases the directory lock last.
+ *
+ * <p>It waits briefly for point reads, and not at all for cursors. A reader whose memory is
+ * released gets an {@link IllegalStateException} in its own thread, and nothing worse.
  */
 final class StoreCloser {
 
-    /** How often point reads are waited for, some milliseconds each time. */
+    /** The maximum number of waits for point reads, each a few milliseconds long. */
     private static final int READS_AWAITED = 100;
 
-    /** How often is looked whether a native call has ended, and how long after each other. */
+    /**
+     * The maximum number of attempts to close a mapping that a native call is using, {@link
+     * #CALL_NANOS} apart.
+     */
     private static final int CALLS_AWAITED = 50;
 
     private static final long CALL_NANOS = 1_000_000;
 
     private final StoreParts parts;
 
-    /** Null for a store that is written to. */
+    /** Null unless the store is read-only. */
     private final @Nullable StoreReader reader;
 
     private volatile boolean closed;
@@ -39,7 +43,10 @@ final class StoreCloser {
         this.reader = reader;
     }
 
-    /** Waits for the event listener last, with no lock: the listener may be closing, too. */
+    /**
+     * Closes the store. Waits for the event listener last and without a lock, because the listener
+     * may also call close.
+     */
     void close() {
         if (isClosed()) {
             return;
@@ -51,7 +58,9 @@ final class StoreCloser {
         }
     }
 
-    /** Waits for whoever is closing: then the directory can be opened again. */
+    /**
+     * Synchronized to wait for a concurrent close, so that the directory can be reopened on return.
+     */
     private synchronized boolean isClosed() {
         return closed;
     }
@@ -74,7 +83,7 @@ final class StoreCloser {
                     .call(
                             "close",
                             () -> {
-                                closed = true; // not before this thread runs
+                                closed = true; // only once the engine thread is running
                                 closeFiles();
                                 return Boolean.TRUE;
                             });
@@ -92,7 +101,7 @@ final class StoreCloser {
         }
         long ticket = parts.reads().ticket();
         for (int i = 0; i < READS_AWAITED && !parts.reads().await(ticket); i++) {
-            // a long read is under way
+            // a long read is in progress
         }
         if (!parts.health().isPoisoned()) {
             cleanup.run(parts.writePath()::endLog);
@@ -123,8 +132,9 @@ final class StoreCloser {
     }
 
     /**
-     * Closes what is mapped. Whoever writes a value in its place to a channel is in a native call
-     * with it: he is waited for, but not long, and keeps that mapping then.
+     * Wraps the closing of a mapping in a brief retry. A thread that writes a zero-copy value to a
+     * channel keeps the mapping in use during the native call. If all attempts fail, the mapping
+     * stays open.
      */
     private static Cleanup.Step patiently(Cleanup.Step close) {
         return () -> {
@@ -140,8 +150,8 @@ final class StoreCloser {
     }
 
     /**
-     * A closed store keeps no segment that it does not use. If it was poisoned, the log may begin
-     * with that one by now: the next open finds out.
+     * Deletes the preallocated next segment. A poisoned store keeps it, because the log may start
+     * with that segment by now; the next open decides.
      */
     private void deleteUnused() throws Exception {
         SegmentSupply.Ready unused = parts.supply().surrender();

@@ -24,25 +24,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feed of an open store. Reads some batches ahead, each time that it has none left. Thread-safe.
+ * The implementation of {@link ChangeFeed}. It reads several batches ahead from the log whenever
+ * its buffer is empty. Thread-safe.
  */
 final class StoreFeed implements ChangeFeed {
 
-    /** Ends reading ahead: enough for a call of the engine to be shared by many batches. */
+    /**
+     * The read-ahead limit, large enough to amortize the handoff to an engine thread over many
+     * batches.
+     */
     private static final long AHEAD_BYTES = 1 << 20;
 
-    /** How long is waited between two looks, in milliseconds; more when nothing comes. */
+    /** The initial polling interval in milliseconds; it doubles while no batch arrives. */
     private static final long LOOK_MILLIS_MIN = 1;
 
     private static final long LOOK_MILLIS_MAX = 20;
 
-    /** Nobody waits longer in one call: a year. */
+    /** The cap on the timeout of one call: a year. */
     private static final Duration PATIENCE_MAX = Duration.ofDays(365);
 
-    /** Nothing is kept longer: a hundred years. */
+    /** The cap on the retention time: a hundred years. */
     private static final Duration KEPT_MAX = Duration.ofDays(36_500);
 
-    /** How often the place of a feed without a name is written down. */
+    /** The interval at which an unnamed feed saves its position in its hold. */
     private static final long MOVED_MILLIS = 600_000;
 
     private final StoreParts parts;
@@ -51,7 +55,7 @@ final class StoreFeed implements ChangeFeed {
     private final @Nullable Snapshot snapshot;
     private final UUID storeId;
 
-    /** Null for a feed without a name in a directory that this process cannot write to. */
+    /** Null for an unnamed feed in a directory that this process cannot write to. */
     private final @Nullable FeedHold hold;
 
     private final FileAction unlock;
@@ -63,31 +67,36 @@ final class StoreFeed implements ChangeFeed {
 
     private List<String> created = List.of();
 
-    /** Where the feed continues after what was returned. */
+    /** The resume point after the last batch returned. */
     private FeedPoint point;
 
     private long sequence;
 
-    /** The consumer has acknowledged all that it was given once the hold is past this number. */
+    /**
+     * The last sequence number delivered to the consumer. Everything delivered is acknowledged once
+     * the hold is past it.
+     */
     private long givenSequence;
 
-    /** Why the feed has ended, or null. */
+    /** The reason that the feed was lost, or null. */
     private @Nullable FeedLost lost;
 
     private boolean isClosed;
 
-    /** Work for an engine thread. */
+    /** File I/O to run on an engine thread. */
     @FunctionalInterface
     interface FileAction {
         void run() throws IOException;
     }
 
     /**
+     * Creates a feed.
+     *
      * @param storeReader null if the store is open for writing
-     * @param reader closed with this
-     * @param afterSequence of the last operation before the feed
-     * @param snapshot closed with this, or null
-     * @param unlock frees the feed's name; may be called twice
+     * @param reader closed with the feed
+     * @param afterSequence the sequence number of the last operation before the feed starts
+     * @param snapshot closed with the feed, or null
+     * @param unlock releases the lock on the feed's name; may be called twice
      */
     StoreFeed(
             StoreParts parts,
@@ -265,7 +274,10 @@ final class StoreFeed implements ChangeFeed {
         run("keep", () -> known.limit(bytes, min(time, KEPT_MAX).toMillis()));
     }
 
-    /** A lost feed frees its name, so that the consumer can begin again before closing it. */
+    /**
+     * Runs file I/O on an engine thread. A lost feed releases its name, so that the consumer can
+     * start over before closing it.
+     */
     private void run(String name, FileAction action) {
         try {
             StoreFeeds.run(parts, name, action);

@@ -34,7 +34,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the feeds of a store, and knows those that have a name. May be used by many threads. */
+/**
+ * Opens, lists and drops the change feeds of a store. A named feed is locked while it is open, so
+ * it has one consumer at a time. Thread-safe.
+ */
 final class StoreFeeds {
 
     private final StoreParts parts;
@@ -55,7 +58,7 @@ final class StoreFeeds {
     /**
      * Opens a feed.
      *
-     * @param name or null for none
+     * @param name the feed's name, or null for an unnamed feed
      */
     ChangeFeed open(@Nullable String name, FeedStart start) {
         Snapshot snapshot =
@@ -78,9 +81,9 @@ final class StoreFeeds {
     }
 
     /**
-     * Opens a feed right after a position.
+     * Opens a feed that resumes right after a position.
      *
-     * @param name or null for none
+     * @param name the feed's name, or null for an unnamed feed
      */
     ChangeFeed resume(@Nullable String name, FeedPosition position) {
         UUID id = parts.checkpointer().id();
@@ -108,17 +111,17 @@ final class StoreFeeds {
         return read(origin, from, from.sequence(), null, holding);
     }
 
-    /** A part of opening a feed, for an engine thread. */
+    /** A step of opening a feed, run on an engine thread. */
     @FunctionalInterface
     private interface Step<T extends @Nullable Object, R extends @Nullable Object> {
         R apply(T input) throws IOException;
     }
 
     /**
-     * What a feed reads.
+     * The store that a feed reads from.
      *
-     * @param directory of the store, for this feed alone
-     * @param lock of the feed's name, or null
+     * @param directory a handle on the store's directory, owned by this feed
+     * @param lock the lock on the feed's name, or null
      */
     private record Origin(
             Directory directory,
@@ -133,13 +136,13 @@ final class StoreFeeds {
         if (storeReader != null) {
             return call("changes", () -> openFiles(name, opening));
         }
-        // What the snapshot shows must not go, and the store knows where the feed begins.
+        // Make the snapshot's data and the feed's start position durable.
         parts.groupCommit().sync();
         StoreFeed feed = call("changes", () -> openFiles(name, opening));
         try {
-            // What the feed knows of the buckets by now, its part of the log has to tell.
+            // The log must durably contain the bucket changes that the feed already knows of.
             parts.groupCommit().sync();
-            // And from now on the log is synced every second, whatever the options say.
+            // From now on the log is synced every second, regardless of the options.
             call("changes", parts.finished()::isHeldNow);
             feed.skip();
             return feed;
@@ -185,7 +188,7 @@ final class StoreFeeds {
         }
     }
 
-    /** Frees the names of feeds that were left open when the store closed. */
+    /** Releases the names of feeds that were still open when the store closed. */
     void close() {
         for (NamedLock lock : locks.keySet()) {
             run(parts, "close-feed", () -> unlock(lock));
@@ -231,8 +234,8 @@ final class StoreFeeds {
                                 name);
             }
         }
-        place(directory, sequence(start, snapshot, directory)); // or throws, and there is no feed
-        // Held before it is looked for again, so that it cannot go.
+        place(directory, sequence(start, snapshot, directory)); // throws before the feed is created
+        // Hold the log before looking up the start again, so that it cannot be deleted.
         long now = nowMillis();
         feeds.begin(name, store, LogPosition.at(store.version().log()), hold, now);
         try {
@@ -247,7 +250,10 @@ final class StoreFeeds {
         }
     }
 
-    /** Acknowledges a position for a name, which may be new or further ahead. */
+    /**
+     * Sets a named feed's acknowledged position. The feed may be new, or already past that
+     * position.
+     */
     private FeedHold moved(String name, LogPosition to, StoredManifest store) throws IOException {
         NamedFeeds feeds = new NamedFeeds(writable());
         Hold known = feeds.find(name);
@@ -260,14 +266,17 @@ final class StoreFeeds {
         return hold;
     }
 
-    /** Has the store keep its log while a feed without a name is open, if this process may. */
+    /**
+     * Creates a temporary hold that retains the log while an unnamed feed is open. Returns null if
+     * this process cannot write one.
+     */
     private @Nullable FeedHold passing(StoredManifest store) {
         try {
             NamedFeeds feeds = new NamedFeeds(writable());
             long number = parts.environment().random().nextLong();
             return feeds.open(feeds.beginPassing(number, store, nowMillis()));
         } catch (IOException | RuntimeException e) {
-            return null; // it may then lose something if it is slow, and is told
+            return null; // a slow feed may then be lost, which it reports
         }
     }
 
@@ -282,10 +291,10 @@ final class StoreFeeds {
     }
 
     /**
-     * Makes durable what this process sees that another one has written: a feed begins after that,
-     * and the log does not say yet that it will stay.
+     * Syncs the log that another process wrote and this one has read. A feed starts after that
+     * data, and no log record marks it as durable yet.
      *
-     * @return the log position up to which it is certain, or 0
+     * @return the log position up to which the log is durable, or 0
      */
     private long forceLog(Directory directory) {
         Segment[] segments = parts.state().view().segments();
@@ -296,7 +305,7 @@ final class StoreFeeds {
             }
             return end;
         } catch (IOException e) {
-            return 0; // a medium that is only read has nothing to force
+            return 0; // read-only media have nothing to sync
         }
     }
 
@@ -312,7 +321,9 @@ final class StoreFeeds {
     }
 
     /**
-     * @param holding returns the feed's hold, given where the feed starts
+     * Opens the log reader and creates the feed.
+     *
+     * @param holding returns the feed's hold, given its start position
      */
     private StoreFeed read(
             Origin origin,
@@ -328,7 +339,7 @@ final class StoreFeeds {
                         origin.store(),
                         from,
                         after,
-                        // As they are by now: it has to be known what was there before.
+                        // The current buckets, from which the reader derives the earlier ones.
                         catalog.buckets(),
                         origin.writer());
         try {
@@ -341,7 +352,7 @@ final class StoreFeeds {
         }
     }
 
-    /** Returns the sequence number of the last operation before the feed. */
+    /** Returns the sequence number of the last operation before the feed starts. */
     private long sequence(FeedStart start, @Nullable Snapshot snapshot, Directory directory)
             throws IOException {
         long newest = parts.readPath().visibleSequence();
@@ -378,8 +389,8 @@ final class StoreFeeds {
     }
 
     /**
-     * Drops a feed; returns whether there was one. Its consumer would lose its position unnoticed,
-     * so it must not be open elsewhere.
+     * Drops a feed, and returns whether it existed. The feed must not be open elsewhere, because
+     * its consumer would silently lose its position.
      */
     synchronized boolean drop(String name) {
         boolean isOpenHere = locks.containsValue(name);
@@ -401,7 +412,9 @@ final class StoreFeeds {
                 });
     }
 
-    /** Returns the directory with the right to write to it, which needs no lock for a hold. */
+    /**
+     * Returns a writable handle on the directory. Writing a hold does not require the store's lock.
+     */
     private Directory writable() throws IOException {
         Directory directory = parts.directory();
         return storeReader != null
@@ -409,7 +422,7 @@ final class StoreFeeds {
                 : directory;
     }
 
-    /** Returns all feeds that have a name. */
+    /** Returns all named feeds. */
     List<FeedInfo> list() {
         return call(
                 "feeds",
@@ -425,7 +438,7 @@ final class StoreFeeds {
         return call(parts, name, action);
     }
 
-    /** Calls something that reads or writes files, and explains its failure. */
+    /** Runs file I/O on an engine thread, and translates failures to public exceptions. */
     private static <T> T call(StoreParts parts, String name, Callable<T> action) {
         try {
             return parts.environment().scheduler().call(name, action);
@@ -438,7 +451,7 @@ final class StoreFeeds {
         }
     }
 
-    /** As above, without a result. */
+    /** Like {@code call}, without a result. */
     static void run(StoreParts parts, String name, StoreFeed.FileAction action) {
         call(
                 parts,
@@ -449,7 +462,7 @@ final class StoreFeeds {
                 });
     }
 
-    /** What this process knows of the store that it writes to. */
+    /** The writer's progress, for a store that this process has open for writing. */
     private final class Present implements FeedReader.Writer {
 
         @Override

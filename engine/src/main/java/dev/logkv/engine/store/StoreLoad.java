@@ -6,7 +6,10 @@ import dev.logkv.engine.load.LoadInput;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the entries of a load and passes them to its input one at a time. Thread-safe. */
+/**
+ * The implementation of {@link Load}: validates the entries of a bulk load and passes them to its
+ * {@link LoadInput} one at a time. Thread-safe.
+ */
 final class StoreLoad implements Load {
 
     /** Keys up to this length are copied without allocating. */
@@ -24,7 +27,10 @@ final class StoreLoad implements Load {
 
     private boolean isEnded;
 
-    /** What the input has thrown. Its buffers may have lost entries, so the load must fail. */
+    /**
+     * The exception that the input threw, if any. Its buffers may have lost entries, so the load
+     * must fail.
+     */
     private @Nullable Throwable failure;
 
     private StoreLoad(LoadInput input) {
@@ -83,7 +89,10 @@ final class StoreLoad implements Load {
         }
     }
 
-    /** The input reads a key to check its order and again to store it: both must see the same. */
+    /**
+     * Copies a key, because the input reads it twice (order check and store) and the caller may
+     * modify it.
+     */
     private byte[] copyOf(byte[] key) {
         if (key.length > REUSED_KEY_BYTES_MAX) {
             return key.clone();

@@ -37,8 +37,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens stores: the one door from the public interface to the engine. Takes the lock, recovers the
- * log into memtables, and starts the background work.
+ * Opens stores; the entry point from the public API into the engine. It locks the directory,
+ * recovers the manifest, replays the log into memtables, and starts the background tasks.
  */
 public final class StoreOpener {
 
@@ -107,7 +107,7 @@ public final class StoreOpener {
         return open(environment, directory, options, TreeShape.of(options.tableBytes()));
     }
 
-    /** Opens a store whose tree of tables has a shape of its own. */
+    /** Opens a store with a custom LSM tree shape. */
     public static LogKV open(
             Environment environment, Path directory, Options options, TreeShape shape) {
         StoreOpener opener = new StoreOpener(environment, options, shape);
@@ -135,7 +135,7 @@ public final class StoreOpener {
         }
     }
 
-    /** Opens a store in a directory of the real file system, to be read only. */
+    /** Opens a store read-only in a directory of the real file system. */
     public static LogKV openReadOnly(Path directory, Options options) {
         String name = String.valueOf(directory.getFileName());
         return openReadOnly(
@@ -144,7 +144,7 @@ public final class StoreOpener {
                 options);
     }
 
-    /** Opens a store in a directory of any file system, to be read only. */
+    /** Opens a store read-only in a directory of any file system. */
     public static LogKV openReadOnly(Environment environment, Path directory, Options options) {
         Events events = new Events(options.eventListener(), environment.scheduler());
         StoreReader reader;
@@ -180,7 +180,7 @@ public final class StoreOpener {
         StoreAdmin.checkNotInterrupted(environment.fileSystem(), path);
         Directory directory = environment.fileSystem().openDirectory(path);
         try {
-            // Before the lock, whose file has the same name as RocksDB's.
+            // Check before locking, because RocksDB's lock file has the same name as ours.
             Optional<String> other = OtherDatabase.describe(directory.list());
             if (other.isPresent()) {
                 throw new LogKVException.Io(
@@ -221,9 +221,9 @@ public final class StoreOpener {
     }
 
     /**
-     * Goes on where the creation of a store was broken off. Whoever did that may have died before
-     * the name of the manifest was durable: a first segment that survives it would look like a
-     * store that has lost it.
+     * Resumes the interrupted creation of a store. The earlier process may have crashed before the
+     * manifest's directory entry was durable. A first segment that survived without it would look
+     * like a store that has lost its manifest.
      */
     private static void beginAgain(Directory directory, Manifest recovered) throws IOException {
         try {
@@ -279,7 +279,7 @@ public final class StoreOpener {
                             obsolete(recovered, tables),
                             environment.scheduler().millis(),
                             environment.clock());
-                    if (!isSettled) { // what filled the device may be gone now
+                    if (!isSettled) { // the deletions may have freed enough space
                         finished.makeRoom(manifest.rollBytes());
                         isSettled(directory, manifest);
                     }
@@ -304,16 +304,16 @@ public final class StoreOpener {
     }
 
     /**
-     * Begins a new manifest: whatever an earlier process left after the end of the present one does
-     * not count. Where there is no space for it the store opens all the same, so that it can be
-     * read, and the next flush begins one.
+     * Starts a new manifest, which discards anything that an earlier process left after the end of
+     * the current one. Returns false if there is no space for it. The store then still opens, so
+     * that it can be read, and the next flush starts the new manifest.
      */
     private static boolean isSettled(Directory directory, Manifest manifest) throws IOException {
         try {
             manifest.rollBegun();
             return true;
         } catch (IOException e) {
-            // Either will do: the message may be in any language, and the free space a guess.
+            // Accept either sign: the message may be localized, and the free space is an estimate.
             if (FullDevice.isReasonOf(e) || directory.freeBytes() < manifest.rollBytes()) {
                 return false;
             }
@@ -322,10 +322,10 @@ public final class StoreOpener {
     }
 
     /**
-     * Makes the present manifest durable, without a new one. The log begins where that says: what
-     * is written from now on would be lost with it.
+     * Makes the current manifest durable without starting a new one. It records where the log
+     * starts, so losing it would also lose all later writes.
      *
-     * @return null, or why there is no space for that either
+     * @return null on success, or the exception if there is no space for this either
      */
     private static @Nullable IOException keep(Manifest manifest) throws IOException {
         try {
@@ -339,7 +339,10 @@ public final class StoreOpener {
         }
     }
 
-    /** What an earlier process left behind stays, and its numbers must not be given out again. */
+    /**
+     * Advances the file number past files left by an earlier process. They are not deleted, so
+     * their numbers must not be reused.
+     */
     private static void skipNumbersInUse(Directory directory, Manifest manifest)
             throws IOException {
         for (String name : directory.list()) {
@@ -348,7 +351,7 @@ public final class StoreOpener {
         }
     }
 
-    /** Returns the numbers of the segments that are in tables, and that no table points into. */
+    /** Returns the numbers of the flushed segments that no table has value pointers into. */
     private static List<Long> obsolete(RecoveredLog recovered, TableSet tables) {
         return recovered.obsolete().stream()
                 .map(name -> SegmentFiles.number(name).orElseThrow())
@@ -357,8 +360,9 @@ public final class StoreOpener {
     }
 
     /**
-     * Deletes what no version needs: tables of flushes and merges that were never installed, and
-     * their values. Only now, when everything else was found.
+     * Deletes the tables and value segments that the version does not list, such as the output of
+     * flushes and compactions that were never installed. Called only after all required files have
+     * been found.
      */
     private static void deleteObsolete(Directory directory, TableSet tables) throws IOException {
         for (String name : directory.list()) {

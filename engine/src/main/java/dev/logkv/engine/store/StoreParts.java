@@ -28,7 +28,7 @@ import dev.logkv.engine.write.StarvationGuard;
 import dev.logkv.engine.write.Throttle;
 import dev.logkv.engine.write.WritePath;
 
-/** What an open store is made of, as {@link StoreOpener} puts it together. */
+/** The components of an open store, as constructed by {@link StoreAssembly}. */
 record StoreParts(
         Environment environment,
         Options options,

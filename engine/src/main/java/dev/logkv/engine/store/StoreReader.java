@@ -26,11 +26,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A store that is only read, whoever may be writing to it. It is made of the same parts as a store
- * that is written to; most of them have nothing to do. This shows it what another process has
- * written since.
+ * Opens and refreshes a read-only store, like a RocksDB secondary instance. Another process may be
+ * writing to the directory; {@link #refresh} catches up with its manifest and log. The store has
+ * the same components as a writable one, most of them idle.
  *
- * <p>Engine threads only.
+ * <p>Call it on engine threads only.
  */
 final class StoreReader {
 
@@ -38,7 +38,7 @@ final class StoreReader {
     private final Manifest manifest;
     private final MappedFiles files;
 
-    /** As the caller gave it: a symbolic link in it may be changed. */
+    /** The path as given by the caller; a symbolic link in it may be retargeted. */
     private final Path path;
 
     private Followed followed;
@@ -46,7 +46,7 @@ final class StoreReader {
     /** Kept only while the log is known to continue the history that they describe. */
     private SkipHints hints;
 
-    /** Whether the log has to be read again from where it begins. */
+    /** Whether the log must be replayed again from its start. */
     private boolean isBroken;
 
     private StoreReader(
@@ -59,7 +59,7 @@ final class StoreReader {
         this.hints = parts.state().view().hints();
     }
 
-    /** The log, and the indexes over it. */
+    /** The log being followed, and its memtables. */
     private record Followed(LogFollower log, RecoveredIndexes indexes) {
 
         static Followed open(
@@ -86,9 +86,9 @@ final class StoreReader {
         }
 
         /**
-         * Lets go of the segments before one, and their indexes.
+         * Releases the segments before the given number, and their memtables.
          *
-         * @param shown what it has stays open
+         * @param shown the current view, whose segments stay open
          */
         void forgetBefore(long number, View shown) throws IOException {
             while (!log.segments().isEmpty()
@@ -109,10 +109,10 @@ final class StoreReader {
     }
 
     /**
-     * Opens a store.
+     * Opens a store read-only.
      *
-     * @throws IOException if there is none, or it cannot be read
-     * @throws LogKVException.Corruption if it could not be opened for writing either
+     * @throws IOException if there is no store, or it cannot be read
+     * @throws LogKVException.Corruption if corruption would also prevent opening it for writing
      */
     static StoreReader open(Environment environment, Options options, Events events, Path path)
             throws IOException {
@@ -186,7 +186,7 @@ final class StoreReader {
         return parts;
     }
 
-    /** Shows what the store has by now. */
+    /** Catches up with the writer and publishes a new view. */
     synchronized void refresh() throws IOException {
         if (isPathSwitched()) {
             throw new IOException(path + " now refers to another directory: open the store again");
@@ -211,7 +211,9 @@ final class StoreReader {
                 });
     }
 
-    /** Returns whether the path that was opened leads elsewhere by now, through a link. */
+    /**
+     * Returns whether the original path now resolves to another directory, through a symbolic link.
+     */
     boolean isPathSwitched() throws IOException {
         FileSystem fileSystem = parts.environment().fileSystem();
         return !fileSystem.realPath(path).equals(fileSystem.realPath(parts.directory().path()));
@@ -240,9 +242,10 @@ final class StoreReader {
     }
 
     /**
-     * The number becomes visible before the view: with the old view it shows all that this has of
-     * the log, and no table lacks a version that is still to be read. Whoever begins to read at the
-     * number keeps the view, so he waits until both are there: see {@link Beginning}.
+     * Publishes the sequence number and then the view. With the old view, the new number exposes
+     * only the log that this view has, and no table lacks a version that a reader still needs. A
+     * new snapshot or transaction pins its view, so the lock makes it wait until both are
+     * published; see {@link Beginning}.
      */
     private void show() {
         synchronized (parts.snapshots()) {
@@ -257,12 +260,12 @@ final class StoreReader {
         }
     }
 
-    /** Waits until nothing is read any more. When the store is closed for everybody else. */
+    /** Waits for a refresh in progress to end. Called after the store has been marked closed. */
     synchronized void await() {
-        // whoever refreshes has found out and is done
+        // acquiring the monitor is the wait
     }
 
-    /** Closes what was read and never shown. */
+    /** Closes the segments and memtables that were read but never published. */
     synchronized void close() throws IOException {
         followed.close();
     }

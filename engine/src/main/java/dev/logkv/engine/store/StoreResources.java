@@ -6,10 +6,13 @@ import dev.logkv.engine.memtable.SharedMemory;
 import dev.logkv.engine.task.EngineThreads;
 import java.lang.foreign.Arena;
 
-/** What {@link Resources} stand for inside the engine. */
+/**
+ * The implementation of {@link Resources}: the background threads and the memtable memory that a
+ * group of stores shares.
+ */
 public final class StoreResources implements Resources {
 
-    /** Of all stores that have none of their own. */
+    /** The default, shared by all stores without resources of their own. */
     public static final Resources SHARED =
             new StoreResources(EngineThreads.shared(), Arena::allocate, Long.MAX_VALUE);
 
@@ -30,9 +33,9 @@ public final class StoreResources implements Resources {
     }
 
     /**
-     * Returns what a program has chosen.
+     * Casts resources to their implementation.
      *
-     * @throws IllegalArgumentException if it has made that itself
+     * @throws IllegalArgumentException if the application implemented the interface itself
      */
     static StoreResources of(Resources resources) {
         if (resources instanceof StoreResources chosen) {

@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A sequence number that reads are held to. */
+/**
+ * The implementation of {@link Snapshot}: reads at a fixed sequence number, whose versions
+ * compactions keep until the snapshot is closed. Thread-safe.
+ */
 final class StoreSnapshot implements Snapshot {
 
-    /** As {@link Leaks} calls it. */
+    /** The name under which {@link Leaks} tracks snapshots. */
     static final String KIND = "snapshot";
 
     private final ReadPath readPath;
@@ -109,8 +112,8 @@ final class StoreSnapshot implements Snapshot {
     }
 
     /**
-     * Before a read, and after it: once the snapshot is closed a merge may drop what it could see,
-     * and a read that goes on in the tables of that merge would miss it.
+     * Called before and after each read. Once the snapshot is closed, a compaction may drop
+     * versions visible to it, and a concurrent read of that compaction's output would miss them.
      */
     private void checkOpen() {
         if (closed) {

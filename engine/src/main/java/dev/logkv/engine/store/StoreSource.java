@@ -8,10 +8,15 @@ import dev.logkv.engine.typed.BucketSource;
 import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.BooleanSupplier;
 
-/** A store's own bucket as the source of a map, with the engine's support for queues. */
+/**
+ * Backs a typed map with a bucket of the store, using the engine's support for queue operations.
+ */
 final class StoreSource extends BucketSource {
 
-    /** Without precedence, and in each turn: writes that began before a turn do not wait. */
+    /**
+     * The number of attempts without priority, and again in each turn with priority. One is not
+     * enough, because writes that started before the turn do not wait.
+     */
     private static final int ATTEMPTS = 2;
 
     private final StoreBucket bucket;
@@ -28,7 +33,7 @@ final class StoreSource extends BucketSource {
         return bucket.removeFirst(range, key, value);
     }
 
-    /** {@inheritDoc} Takes precedence over the range's writers, which could starve it. */
+    /** {@inheritDoc} Takes priority over the range's writers, which could starve it. */
     @Override
     public void retry(Range range, BooleanSupplier attempt) {
         boolean isDone = succeeds(attempt);

@@ -32,19 +32,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction: reads at one sequence number, with what it has written over that, and remembers
- * what it has read. Its number stays registered until its commit was checked, because only so long
- * the tables can tell what has changed since.
+ * An optimistic transaction. It reads at a fixed sequence number, overlays its own writes, and
+ * records a read set for conflict detection. The sequence number stays registered like a snapshot's
+ * until the commit has been validated, because only then do tables keep the versions that reveal a
+ * conflict.
  *
- * <p>What has expired is decided by the time at which it began. It ends as soon as a value has
- * expired that it has seen: so all that it sees, up to its commit, is true at one moment.
+ * <p>Expiry is evaluated at the transaction's start time. The transaction fails with a conflict as
+ * soon as a value that it has read expires. All its reads up to the commit are therefore consistent
+ * with one point in time.
  *
  * <p>Thread-safe. After {@link #end}, only the thread that ended it changes its reads and writes,
  * so the commit uses them without the lock.
  */
 final class StoreTransaction implements Transaction {
 
-    /** As {@link Leaks} calls it. */
+    /** The name under which {@link Leaks} tracks transactions. */
     static final String KIND = "transaction";
 
     /** Receives a value and its expiry. */
@@ -63,21 +65,24 @@ final class StoreTransaction implements Transaction {
     private final BatchBuilder batch;
     private final List<TransactionCursor> cursors = new ArrayList<>(0);
 
-    /** Of a transaction that a caller has to close, or null. */
+    /** Tracks a transaction that the caller must close; null for other transactions. */
     private final Leaks.@Nullable Handle handle;
 
     private volatile boolean ended;
 
-    /** Whether two threads used a cursor at once, so that the writes may rest on wrong entries. */
+    /**
+     * Whether two threads used a cursor concurrently, so that the writes may be based on wrong
+     * entries.
+     */
     private boolean hasSharedCursor;
 
-    /** Why all of it was in vain, if it was. */
+    /** The conflict that aborted this transaction, or null. */
     private volatile LogKVException.@Nullable Conflict conflict;
 
     /**
      * Begins a transaction.
      *
-     * @param isCallers whether the caller commits it and closes it, and may forget that
+     * @param isCallers whether the caller commits and closes it, and so may leak it
      */
     StoreTransaction(StoreParts parts, boolean isCallers) {
         this.parts = parts;
@@ -135,7 +140,10 @@ final class StoreTransaction implements Transaction {
                         new Entry(key.clone(), bytesOf(value), StoreCursor.instantOf(expiry)));
     }
 
-    /** Keeps this transaction's own values, which are on the heap, out of the copy of hot reads. */
+    /**
+     * Copies a value. Own writes are on the heap and bypass {@link Bytes#copy}, so that this hot
+     * call site sees only native memory.
+     */
     private static byte[] bytesOf(MemorySegment value) {
         return value.isNative()
                 ? Bytes.copy(value, 0, Math.toIntExact(value.byteSize()))
@@ -169,7 +177,10 @@ final class StoreTransaction implements Transaction {
                 : reader.apply(valueOf(write), write.expiryMillis());
     }
 
-    /** Fails if this ends meanwhile: a compaction may then have dropped the version to be read. */
+    /**
+     * Reads a key from the store. Fails if the transaction ends concurrently, because a compaction
+     * may then have dropped the version to be read.
+     */
     private <R extends @Nullable Object> @Nullable R readStored(
             int bucket, byte[] key, ValueReader<R> reader) {
         ReadSet found = new ReadSet();
@@ -241,7 +252,7 @@ final class StoreTransaction implements Transaction {
         cursors.remove(cursor);
     }
 
-    /** Ends this with a conflict if a value has expired that it has seen. */
+    /** Fails with a conflict if a value that this transaction has read has expired. */
     private void checkNotExpired() {
         if (reads.expiryMillis() != Operation.NEVER && reads.expiryMillis() <= clock.millis()) {
             conflict = Commit.expired();
@@ -249,7 +260,9 @@ final class StoreTransaction implements Transaction {
         }
     }
 
-    /** Returns whether an own write is a value that is there, and takes note of it. */
+    /**
+     * Returns whether an own write is a live value, and if so records its expiry in the read set.
+     */
     boolean sees(OwnWrites.Write write) {
         checkNotExpired();
         if (!write.isLiveAt(clock.millis())) {
@@ -259,7 +272,7 @@ final class StoreTransaction implements Transaction {
         return true;
     }
 
-    /** Takes note of the expiry of a stored value that was read. */
+    /** Records the expiry of a value that was read from the store. */
     void sees(long expiryMillis) {
         synchronized (lock) {
             checkOpen();
@@ -268,7 +281,7 @@ final class StoreTransaction implements Transaction {
         }
     }
 
-    /** Returns why this was in vain, or null. */
+    /** Returns the conflict that aborted this transaction, or null. */
     LogKVException.@Nullable Conflict conflict() {
         return conflict;
     }
@@ -371,7 +384,7 @@ final class StoreTransaction implements Transaction {
         commitNow(durability);
     }
 
-    /** Writes everything, or nothing. For the thread whose {@link #end} returned true. */
+    /** Commits atomically. Only the thread whose {@link #end} returned true may call it. */
     void commitNow(Durability durability) {
         try {
             Commit commit = finish();
@@ -390,7 +403,10 @@ final class StoreTransaction implements Transaction {
         }
     }
 
-    /** Ends all reading and writing, and returns what is to be written before this is closed. */
+    /**
+     * Closes the cursors and the batch, and returns the commit. It must be written before the
+     * transaction is released.
+     */
     Commit finish() {
         closeCursors();
         if (hasSharedCursor) {
@@ -408,7 +424,7 @@ final class StoreTransaction implements Transaction {
                 beginning.sequence());
     }
 
-    /** Refuses all further use, and returns whether this call was the first to do so. */
+    /** Rejects all further use, and returns whether this call was the first to do so. */
     boolean end() {
         synchronized (lock) {
             boolean wasOpen = !ended;

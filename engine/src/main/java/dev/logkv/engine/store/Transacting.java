@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is set for threads that run the body of a transaction. What such a thread writes to the store by
- * another way would not belong to the transaction, and would be written again with each attempt.
- * What it reads by another way is not checked for conflicts.
+ * A thread-local flag that is set while a thread runs the body of a transaction, to catch access
+ * that bypasses the transaction. A direct write is rejected: it would not be part of the
+ * transaction, and would be repeated on each retry. A direct read causes a warning, because it is
+ * not checked for conflicts.
  */
 final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> {
 
@@ -28,8 +29,8 @@ final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> 
     private static final int STRIPE_INTS = 16;
 
     /**
-     * The number of running callbacks in all stores, striped by thread. A zero saves a read the
-     * thread-local lookup, which allocates on each new thread.
+     * The number of running callbacks in all stores, striped by thread. If it is zero, a read skips
+     * the thread-local lookup, which allocates on each new thread.
      */
     private static final AtomicIntegerArray RUNNING = new AtomicIntegerArray(STRIPES * STRIPE_INTS);
 
@@ -58,7 +59,7 @@ final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> 
         return ((int) Thread.currentThread().threadId() & (STRIPES - 1)) * STRIPE_INTS;
     }
 
-    /** Warns of the first read by which a body bypasses its transaction. */
+    /** Logs a warning the first time that a transaction body reads outside its transaction. */
     void checkRead(Events events) {
         if (RUNNING.getPlain(stripe()) != 0 && !hasWarned.get() && get() == CallbackKind.BODY) {
             warn(events);
@@ -90,14 +91,14 @@ final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> 
                 && !name.equals(Bucket.class.getName());
     }
 
-    /** Refuses a write from within a body. */
+    /** Throws if the calling thread is inside a callback, where direct writes are not allowed. */
     void check() {
         if (get() != null) {
             throw refusal();
         }
     }
 
-    /** Returns what the caller is told then. */
+    /** Returns the exception for a direct write from inside a callback. */
     static IllegalStateException refusal() {
         return new IllegalStateException(
                 "the store is not to be written to in the body of transact, or in the function of"

@@ -15,8 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction sees of a range: what the store has, with the transaction's own writes over
- * it. Its own deletions are left out of the first already.
+ * A cursor of a transaction: merges the transaction's own puts over a cursor of the store. The
+ * store's cursor already omits the keys that the transaction deleted. Closing adds the scanned
+ * range to the read set. Not thread-safe; concurrent use is detected and fails the commit.
  */
 final class TransactionCursor implements Cursor {
 
@@ -27,17 +28,17 @@ final class TransactionCursor implements Cursor {
     private final OverlapGuard guard = new OverlapGuard(StoreCursor.KIND);
     private long left;
 
-    /** Whether the store's cursor is at an entry that was not passed yet. */
+    /** Whether the store's cursor is at an entry that has not been passed yet. */
     private boolean isStoredNext;
 
     private byte @Nullable [] storedKey;
 
-    /** The next own write that was not passed yet. */
+    /** The next own write that has not been passed yet. */
     private PersistentMap.@Nullable Node<Write> own;
 
     private @Nullable BucketKey lastOwn;
 
-    /** The last entry that was shown: of the store, or the own one. */
+    /** Whether the last entry returned was an own write rather than a stored entry. */
     private boolean wasOwn;
 
     private boolean atEntry;
@@ -45,10 +46,15 @@ final class TransactionCursor implements Cursor {
     private boolean isExhausted;
     private volatile boolean closed;
 
-    /** Why a move has failed: the next one fails, too, or it would look like the end. */
+    /**
+     * The failure of an earlier move. Later moves rethrow it, so that it is not mistaken for the
+     * end.
+     */
     private @Nullable RuntimeException failure;
 
     /**
+     * Creates a cursor.
+     *
      * @param stored a cursor over the same range, without a limit
      * @param puts the transaction's own puts so far
      */
@@ -86,7 +92,7 @@ final class TransactionCursor implements Cursor {
         if (left == 0 || isExhausted) {
             return false;
         }
-        isExhausted = true; // if this throws, all of the range counts as read
+        isExhausted = true; // if this throws, the whole range counts as read
         try {
             move();
             atEntry = find();
@@ -117,7 +123,7 @@ final class TransactionCursor implements Cursor {
         }
     }
 
-    /** Goes to the next entry that is to be shown. */
+    /** Advances to the next visible entry. */
     private boolean find() {
         while (own != null) {
             int order = isStoredNext ? compareStoredTo(own.key()) : 1;
@@ -125,7 +131,7 @@ final class TransactionCursor implements Cursor {
                 break;
             }
             if (order == 0) {
-                moveStored(); // the own write replaces it
+                moveStored(); // the own write shadows it
             }
             if (transaction.sees(own.value())) {
                 wasOwn = true;
@@ -167,7 +173,7 @@ final class TransactionCursor implements Cursor {
         return range.reversed() ? -order : order;
     }
 
-    /** Adds what this has read: as far as it has moved. */
+    /** Adds the range scanned so far to the read set. */
     private void addReadsTo(ReadSet reads) {
         byte[] last = isStarted && !isExhausted ? lastKey() : null;
         if (last == null) {
@@ -184,7 +190,7 @@ final class TransactionCursor implements Cursor {
         }
     }
 
-    /** Returns the last key that was shown, or null if it cannot be read any more. */
+    /** Returns the last key returned, or null if it can no longer be read. */
     private byte @Nullable [] lastKey() {
         if (wasOwn && lastOwn != null) {
             return lastOwn.key();
@@ -192,7 +198,7 @@ final class TransactionCursor implements Cursor {
         try {
             return stored.key();
         } catch (RuntimeException e) {
-            return null; // the store was closed: a cursor can still be closed then
+            return null; // the store was closed, which must not prevent closing the cursor
         }
     }
 
@@ -236,12 +242,12 @@ final class TransactionCursor implements Cursor {
         }
     }
 
-    /** Returns whether two threads have used this at once. */
+    /** Returns whether two threads have used this cursor concurrently. */
     boolean wasShared() {
         return guard.hasOverlapped();
     }
 
-    /** Returns the own write that this is at, or null if it is at an entry of the store. */
+    /** Returns the current own write, or null if the cursor is at a stored entry. */
     private PersistentMap.@Nullable Node<Write> entry() {
         checkOpen();
         if (!atEntry) {

@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's view of a bucket as the source of a map.
+ * Backs a typed map with a bucket as seen by a transaction.
  *
- * @param expiry of the values that the map stores
+ * @param expiry the expiry policy for the values that the map stores
  */
 record TransactionSource(
         StoreTransaction transaction, Bucket bucket, Expiry expiry, InstantSource clock)

@@ -12,18 +12,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs transactions again that have conflicted. The first attempts follow each other at once,
- * because whoever was faster is done; then they come after a pause. After {@value #ATTEMPTS} in
- * vain the transaction is given {@link StarvationGuard}.
+ * Runs transaction bodies, and retries them on conflict. The first attempts run back to back,
+ * because the conflicting writer has already finished; later ones use exponential backoff. After
+ * {@value #ATTEMPTS} failed attempts, {@link StarvationGuard} gives the transaction priority.
  */
 final class Transactions {
 
     private static final int ATTEMPTS = 8;
 
-    /** How many attempts follow each other at once. */
+    /** The number of attempts made without a pause. */
     private static final int AT_ONCE = 3;
 
-    /** The first pause; each is twice as long as the one before it. */
+    /** The first backoff pause; it doubles with each attempt. */
     private static final long PAUSE_NANOS = 20_000;
 
     /** A {@link Transaction.Body} that may use the internal methods of its transaction. */
@@ -96,7 +96,10 @@ final class Transactions {
         }
     }
 
-    /** Passes on the conflict of another transaction, which the body has let through. */
+    /**
+     * Rethrows a conflict that belongs to another transaction and merely propagated through the
+     * body.
+     */
     private static void checkOwn(LogKVException.Conflict conflict, StoreTransaction transaction) {
         if (conflict != transaction.conflict()) {
             throw conflict;
@@ -123,7 +126,7 @@ final class Transactions {
         } finally {
             parts.transacting().exit();
         }
-        if (transaction.end()) { // the body may have closed it, to give up
+        if (transaction.end()) { // the body may have closed it to abort
             transaction.commitNow(durability);
         }
         return result;
