@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A directory with backups of a store. The backups share their files, so each takes only the space
- * of what is new in it. A store can be restored as it was when a backup was made, and at most
- * moments between two of them.
+ * A backup repository: a directory of incremental backups of a store, with point-in-time recovery.
+ * Backups share unchanged files, so each takes only the space of its new data. A store can be
+ * restored to any backup, and to most points in time between two backups; see {@link #keepLog}.
  *
  * <pre>{@code
  * Backup backup = Backup.in(Path.of("backups"));
@@ -20,8 +20,8 @@ import java.util.function.Predicate;
  * backup.restoreUntil(Path.of("earlier"), Instant.now().minus(Duration.ofHours(1)));
  * }</pre>
  *
- * <p>Only one process at a time can add or delete backups; the others fail with {@link
- * LogKVException.Locked}. Safe for use by several threads.
+ * <p>This class is thread-safe, and the records that it returns are immutable. Only one process at
+ * a time can add or delete backups; others fail with {@link LogKVException.Locked}.
  */
 public final class Backup {
 
@@ -36,27 +36,30 @@ public final class Backup {
     }
 
     /**
-     * Returns the backups in a directory. Nothing is read or created yet.
+     * Returns a handle to the repository in a directory. Nothing is read or created yet.
      *
-     * @param directory that {@link #create} makes if it does not exist
+     * @param directory the repository's directory, which {@link #create} creates if necessary
      */
     public static Backup in(Path directory) {
         return new Backup(
                 BackupRepository.real(directory), ProgressListener.NONE, BackupRepository.ANY_LINE);
     }
 
-    /** Returns the same backups, with a listener that is told how far each call has come. */
+    /**
+     * Returns a handle to the same repository that reports the progress of its calls to a listener.
+     */
     public Backup withProgress(ProgressListener told) {
         return new Backup(repository, told, line);
     }
 
     /**
-     * Returns the same backups, of which {@code restoreUntil} looks at one line of history. A store
-     * that was restored or repaired continues in a line of its own, so there can be several for one
-     * moment. By default a time is looked up in the line that was in use then, and a sequence
-     * number in the newest line that begins before it.
+     * Returns a handle to the same repository whose {@code restoreUntil} methods use one timeline.
+     * A restore or a repair starts a new timeline, so several timelines can cover the same point in
+     * time. By default, a time is looked up in the timeline that was active then, and a sequence
+     * number in the newest timeline that starts before it.
      *
-     * @param wanted as {@link Entry#line} has it
+     * @param wanted the timeline number, as in {@link Entry#line}
+     * @throws IllegalArgumentException if the number is less than 1
      */
     public Backup inLine(int wanted) {
         if (wanted < 1) {
@@ -66,85 +69,85 @@ public final class Backup {
     }
 
     /**
-     * Returns the same backups, for a copy that replaces the store they were made of. {@link
-     * #create} and {@link #follow} accept the copy although the original is still there, and {@link
-     * #prune} counts all earlier backups as the copy's from then on. One backup made this way is
-     * enough, unless the store is in a new place each time, like a file-system snapshot with the
-     * date in its path.
+     * Returns a handle to the same repository that adopts a copy of the store as the original's
+     * replacement. {@link #create} and {@link #follow} then accept the copy although the original
+     * still exists, and {@link #prune} attributes all earlier backups to the copy from then on. One
+     * such backup is enough, unless the store has a new path each time, like a file-system snapshot
+     * with a date in its path.
      */
     public Backup adopting() {
         return new Backup(repository.adopting(), listener, line);
     }
 
     /**
-     * Makes a backup of a store as it is now, durable when this returns. The store may be open, in
-     * this process or in another one, and goes on meanwhile. Buffered writes belong to the backup
-     * once they are synced.
+     * Backs up the current state of a store. The backup is durable when this returns. The store may
+     * be open in this process or another, and remains usable. Buffered writes are included once
+     * they have been synced.
      *
-     * <p>The whole store is read. New files are checked and copied. Shared files are compared with
-     * their copies in the directory, and copies that are corrupt or missing are written again,
-     * which heals earlier backups too. If this fails, the earlier backups stay as they are, and
-     * another attempt goes on where this one has stopped.
+     * <p>This reads the entire store. New files are verified and copied. Shared files are compared
+     * with their copies in the repository, and corrupt or missing copies are rewritten, which also
+     * repairs earlier backups. A failure leaves earlier backups unchanged, and the next attempt
+     * resumes where this one stopped.
      *
-     * @param store directory of the store
-     * @throws IllegalArgumentException if there is no store, if the directory has backups of
-     *     another one, or if the store is a copy whose original is backed up there and still
-     *     exists; see {@link #adopting}. A restored copy is accepted if its original was not
-     *     written since the restore
-     * @throws LogKVException.Corruption if the store is damaged
+     * @param store the store's directory
+     * @throws IllegalArgumentException if there is no store, if the repository has backups of
+     *     another store, or if the store is a copy whose original is backed up here and still
+     *     exists; see {@link #adopting}. A restored copy is accepted if its original has not been
+     *     written to since the restore
+     * @throws LogKVException.Corruption if the store is corrupt
      */
     public Created create(Path store) {
         return repository.create(store, listener);
     }
 
     /**
-     * Has a store keep its log until the next backup, so that all moments between two backups can
-     * be restored. Otherwise the store lets go of its log when that is in tables, and only moments
-     * around a backup have all that they need.
+     * Enables point-in-time recovery: the store retains its log until the next backup, so that
+     * every point in time between two backups can be restored. Otherwise the store releases log
+     * once it is flushed, and only points in time close to a backup can be restored.
      *
-     * <p>The store keeps the log for seven days at most, and less if the device is full. Each
-     * backup frees what it has copied. After a {@linkplain Bucket#load bulk load} it makes two: the
-     * other one leads up to the load. Moments between the load and the backup may be missing. A
-     * restored or repaired store keeps this setting.
+     * <p>The store retains log for at most seven days, and less if the disk is full. Each backup
+     * releases the log that it has copied. After a {@linkplain Bucket#load bulk load}, the next
+     * backup also creates an extra one that leads up to the load. Points in time between the load
+     * and the next backup may be missing. A restored or repaired store keeps this setting.
      *
-     * @param store directory of the store, which may be open
-     * @param bytes how much the store keeps at most; 0 to keep nothing any more
+     * @param store the store's directory; the store may be open
+     * @param bytes the maximum amount of log to retain, or 0 to stop retaining it
      */
     public void keepLog(Path store, long bytes) {
         repository.keepLog(store, bytes);
     }
 
     /**
-     * Makes a backup now and after each interval, and adds what is written to the store in between
-     * about once a second. Has the store keep its log, see {@link #keepLog}. Returns when it is
-     * told to.
+     * Backs up a store continuously, until a callback returns false. This creates a backup now and
+     * after each interval, and in between copies new writes from the log about once a second. It
+     * also enables log retention; see {@link #keepLog}.
      *
-     * <p>Each backup grows until the next one begins, and restoring it by number gives its end. To
-     * restore a state that was reported earlier, use its {@linkplain Created#sequence sequence
-     * number}.
+     * <p>Each backup grows until the next one begins, and restoring it by number restores its end.
+     * To restore a state that was reported earlier, use that state's {@linkplain Created#sequence
+     * sequence number}.
      *
-     * <p>Copying the log pauses while a scheduled backup copies new files, and for the whole of the
-     * first backup and of one that a bulk load forces. It catches up afterwards.
+     * <p>Log copying pauses while a scheduled backup copies new files, and throughout the first
+     * backup and any backup forced by a bulk load. It catches up afterwards.
      *
-     * @param store directory of the store, which may be open
-     * @param every time from one backup to the next
-     * @param keep how many scheduled backups stay, see {@link #prune}
-     * @param goesOn called on this thread after each step, with the newest backup; returns whether
-     *     to go on. To interrupt the thread has no effect
-     * @throws LogKVException for the same reasons as {@link #create}. What was copied stays, and
-     *     the store keeps its log for another attempt
+     * @param store the store's directory; the store may be open
+     * @param every the interval between backups
+     * @param keep the number of scheduled backups to keep; see {@link #prune}
+     * @param goesOn called on the calling thread after each step, with the newest backup; returns
+     *     whether to continue. Interrupting the thread has no effect
+     * @throws LogKVException for the same reasons as {@link #create}. Data that was already copied
+     *     remains, and the store retains its log for the next attempt
      */
     public void follow(Path store, Duration every, int keep, Predicate<? super Created> goesOn) {
         repository.follow(store, every, keep, goesOn, listener);
     }
 
-    /** Returns what the directory has. Reads only a small file for each backup. */
+    /** Returns the backups and the restorable time spans. Reads only one small file per backup. */
     public Listing list() {
         return repository.list();
     }
 
     /**
-     * Reads all that the backups need, and compares it with its checksums. Changes no backup.
+     * Reads all files that the backups need and verifies their checksums. Modifies no backup.
      *
      * @throws IllegalArgumentException if there is no backup
      */
@@ -153,14 +156,15 @@ public final class Backup {
     }
 
     /**
-     * Deletes all but the newest backups, and what only the others needed. Backups whose own file
-     * is damaged do not count, nor do {@linkplain Entry#isExtra extra} ones; they go when they are
-     * older than those that stay. If the directory has backups of several {@linkplain Entry#store
-     * copies of a store}, each keeps this many.
+     * Deletes all but the newest backups, and the files that only the deleted backups need. Backups
+     * whose own backup file is corrupt and {@linkplain Entry#isExtra extra} backups do not count
+     * towards {@code keep}; they are deleted once they are older than the kept ones. If the
+     * repository has backups of several {@linkplain Entry#store copies of a store}, each series is
+     * pruned separately.
      *
      * <p>Deletes nothing while a restore is running in any process; see {@link Pruned#isDeferred}.
      *
-     * @param keep how many stay, at least 1
+     * @param keep the number of backups to keep, at least 1
      */
     public Pruned prune(int keep) {
         return repository.prune(keep);
@@ -169,33 +173,33 @@ public final class Backup {
     /**
      * Restores the newest backup.
      *
-     * @param target directory for the store, new or empty. If this fails, nothing is left there
-     * @throws LogKVException.Corruption if something that is needed is damaged
-     * @throws IllegalArgumentException if there is none, or it is of a copy whose original has
-     *     backups here too; see {@link #adopting}. A restored store is no copy unless its original
-     *     is known to have been in use since
+     * @param target a new or empty directory for the store. A failed restore leaves nothing in it
+     * @throws LogKVException.Corruption if a required file is corrupt
+     * @throws IllegalArgumentException if there is no backup, or if the newest one is of a copy
+     *     whose original also has backups here; see {@link #adopting}. A restored store counts as a
+     *     copy only if its original is known to have been in use since the restore
      */
     public Restored restore(Path target) {
         return repository.restore(target, new RestorePoint.Newest(), listener);
     }
 
     /**
-     * Restores one backup, as {@link #restore(Path)} does, with all that {@link #follow} has added
-     * to it.
+     * Restores a given backup like {@link #restore(Path)}, including everything that {@link
+     * #follow} has appended to it.
      *
-     * @param number of the backup
+     * @param number the backup number
      */
     public Restored restore(Path target, long number) {
         return repository.restore(target, new RestorePoint.OfBackup(number), listener);
     }
 
     /**
-     * Restores a store as it was at a moment: up to the last batch with that time or an earlier
-     * one. Entries that have expired since are absent.
+     * Restores a store to a point in time: up to the last batch written at or before that time.
+     * Entries that have expired since then are absent.
      *
-     * @throws IllegalArgumentException if the backups do not have this moment, or if it is
-     *     ambiguous because a clock was wrong or two lines of history were in use then; the message
-     *     says what can be restored instead
+     * @throws IllegalArgumentException if the backups do not cover the time, or if it is ambiguous
+     *     because a clock was wrong or two timelines were active then; the message says what can be
+     *     restored instead
      */
     public Restored restoreUntil(Path target, Instant time) {
         return repository.restore(
@@ -203,24 +207,24 @@ public final class Backup {
     }
 
     /**
-     * Restores a store up to the last batch that has no operation after a sequence number, as
-     * {@link #restoreUntil(Path, Instant)} does.
+     * Restores a store like {@link #restoreUntil(Path, Instant)}, up to the last batch that ends at
+     * or before a sequence number.
      *
-     * @param sequence as {@link Stats#sequence} returns it
+     * @param sequence a sequence number, as returned by {@link Stats#sequence}
      */
     public Restored restoreUntil(Path target, long sequence) {
         return repository.restore(target, new RestorePoint.AtSequence(sequence), line, listener);
     }
 
     /**
-     * A backup that was made.
+     * The result of creating a backup.
      *
-     * @param number of the backup, from 1 on
-     * @param sequence sequence number of the newest operation in it
-     * @param time when that was written, or a little later
-     * @param newBytes how much the directory did not have before, or had corrupt
-     * @param sharedBytes how much it had from earlier backups
-     * @param duration how long it took
+     * @param number the backup number, starting at 1
+     * @param sequence the sequence number of its newest operation
+     * @param time when that operation was written, or slightly later
+     * @param newBytes the size of the data that was new to the repository, or corrupt there
+     * @param sharedBytes the size of the data shared with earlier backups
+     * @param duration how long the backup took
      */
     public record Created(
             long number,
@@ -231,11 +235,11 @@ public final class Backup {
             Duration duration) {}
 
     /**
-     * What a directory has.
+     * The content of a repository.
      *
-     * @param backups the oldest first
-     * @param spans all moments that can be restored, the newest first
-     * @param damaged names of files of backups that cannot be read, with what is wrong
+     * @param backups the backups, oldest first
+     * @param spans the restorable time spans, newest first
+     * @param damaged the backup files that cannot be read, with the reasons
      */
     public record Listing(List<Entry> backups, List<Span> spans, List<Problem> damaged) {
 
@@ -247,21 +251,22 @@ public final class Backup {
     }
 
     /**
-     * One backup.
+     * One backup in a {@link Listing}.
      *
-     * @param number of the backup
-     * @param line which line of history it belongs to, from 1 on: a restored store begins another.
-     *     A prune does not change it, unless all backups of the line have format version 1
-     * @param made when it was made, or last extended by {@link #follow}
-     * @param sequence sequence number of the newest operation in it
-     * @param time when that was written, or a little later
-     * @param bytes length of the files that it needs, shared or not
-     * @param store which copy of the store it was made of, from 1 on. A store stays the same when
-     *     it is renamed, or restored or repaired in its place
-     * @param source host and path of the store, for display; empty if the backup does not record
+     * @param number the backup number
+     * @param line its timeline number, starting at 1; a restored store starts a new timeline.
+     *     Pruning does not change this number, unless all backups of the timeline have format
+     *     version 1
+     * @param made when it was created, or last extended by {@link #follow}
+     * @param sequence the sequence number of its newest operation
+     * @param time when that operation was written, or slightly later
+     * @param bytes the total size of the files that it needs, including shared ones
+     * @param store its series, starting at 1: which copy of the store was backed up. A store keeps
+     *     its series when it is renamed, or restored or repaired in place
+     * @param source the store's host and path, for display; empty if the backup does not record
      *     them
-     * @param isExtra whether a bulk load or a gap in the log forced it between the requested
-     *     backups
+     * @param isExtra whether a bulk load or a gap in the log forced this backup between the
+     *     requested ones
      */
     public record Entry(
             long number,
@@ -274,33 +279,32 @@ public final class Backup {
             String source,
             boolean isExtra) {
 
-        /** A requested backup of the only store, whose source is unknown. */
+        /** Creates an entry for a requested backup in series 1, with an unknown source. */
         public Entry(long number, int line, Instant made, long sequence, Instant time, long bytes) {
             this(number, line, made, sequence, time, bytes, 1, "", false);
         }
     }
 
     /**
-     * Moments without a gap. The store can be restored to each batch between the first and the last
-     * one.
+     * A gapless range of restorable points in time. The store can be restored to any batch in it.
      *
-     * @param line which line of history
-     * @param firstSequence sequence number of the newest operation at the first moment
-     * @param first time of the first moment
-     * @param lastSequence sequence number of the newest operation at the last moment
-     * @param last time of the last moment
+     * @param line the timeline number
+     * @param firstSequence the sequence number of the newest operation at the start of the span
+     * @param first the time at which the span starts
+     * @param lastSequence the sequence number of the newest operation at the end of the span
+     * @param last the time at which the span ends
      */
     public record Span(
             int line, long firstSequence, Instant first, long lastSequence, Instant last) {}
 
     /**
-     * A file that is damaged or missing.
+     * A corrupt or missing file in the repository.
      *
-     * @param file name of the file
-     * @param offset where the damage begins, in bytes
-     * @param problem what is wrong
-     * @param backups numbers of the backups that need the file; none if it only has moments between
-     *     backups
+     * @param file the file name
+     * @param offset the byte offset at which the corruption starts
+     * @param problem a description of the problem
+     * @param backups the numbers of the backups that need the file; empty if it only covers points
+     *     in time between backups
      */
     public record Problem(String file, long offset, String problem, List<Long> backups) {
 
@@ -310,12 +314,12 @@ public final class Backup {
     }
 
     /**
-     * What {@link #verify} has found.
+     * The result of {@link #verify}.
      *
-     * @param files how many files were read
-     * @param bytes how much was read
-     * @param problems all that is damaged or missing
-     * @param sound numbers of the backups that can be restored
+     * @param files the number of files read
+     * @param bytes the number of bytes read
+     * @param problems all corrupt or missing files
+     * @param sound the numbers of the backups that can be restored
      */
     public record Verified(long files, long bytes, List<Problem> problems, List<Long> sound) {
 
@@ -324,36 +328,36 @@ public final class Backup {
             sound = List.copyOf(sound);
         }
 
-        /** Returns whether nothing is damaged or missing. */
+        /** Returns whether no file is corrupt or missing. */
         public boolean isSound() {
             return problems.isEmpty();
         }
     }
 
     /**
-     * What {@link #prune} has deleted.
+     * The result of {@link #prune}.
      *
-     * @param backups how many backups
-     * @param bytes how much space is free again
-     * @param isDeferred whether backups were left for a later call, because a restore is running
+     * @param backups the number of backups deleted
+     * @param bytes the disk space reclaimed
+     * @param isDeferred whether backups were left for a later call because a restore is running
      */
     public record Pruned(int backups, long bytes, boolean isDeferred) {
 
-        /** The result of a prune that was not deferred. */
+        /** Creates the result of a prune that was not deferred. */
         public Pruned(int backups, long bytes) {
             this(backups, bytes, false);
         }
     }
 
     /**
-     * A store that was restored.
+     * The result of a restore.
      *
-     * @param store its directory
-     * @param backup number of the backup that leads to the moment
-     * @param sequence sequence number of the newest operation in the store
-     * @param time when that was written, or a little later
-     * @param bytes how much was copied
-     * @param duration how long it took
+     * @param store the directory of the restored store
+     * @param backup the number of the backup that leads up to the restored point in time
+     * @param sequence the sequence number of the newest operation in the store
+     * @param time when that operation was written, or slightly later
+     * @param bytes the number of bytes copied
+     * @param duration how long the restore took
      */
     public record Restored(
             Path store, long backup, long sequence, Instant time, long bytes, Duration duration) {}

@@ -4,67 +4,61 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The operations of one atomic write, over any number of buckets. They apply in the order in which
- * they were added, so the last one on a key wins.
+ * The operations of one atomic write, across any number of buckets. They are applied in the order
+ * in which they were added, so the last operation on a key wins.
  *
- * <p>A batch is filled by the lambda given to {@link LogKV#write}. It is valid only inside that
- * lambda: afterwards, adding an operation throws {@link IllegalStateException}. It is thread-safe,
- * so the lambda may fill it from several threads if it waits for them. Arrays are copied as they
- * are added. An operation that throws is not added, and the batch remains usable.
+ * <p>A batch is valid only inside the callback passed to {@link LogKV#write}. Afterwards, adding an
+ * operation throws {@link IllegalStateException}. A batch is thread-safe, so the callback may fill
+ * it from several threads, provided that it waits for them. Arrays are copied when they are added.
+ * An operation that throws is not added, and the batch remains usable.
  *
- * <p>Methods without a bucket work on the default bucket. Every method that adds an operation
+ * <p>Methods without a bucket parameter use the default bucket. Every method that adds an operation
  * throws {@link IllegalArgumentException} if a key or value exceeds the limits of {@link LogKV}, if
  * the bucket belongs to another store, or if the batch would exceed {@value LogKV#BATCH_BYTES_MAX}
  * bytes.
  */
 public interface Batch {
 
-    /** Adds a put to the default bucket. */
+    /** Adds a put for the default bucket. */
     Batch put(byte[] key, byte[] value);
 
     /**
-     * Adds a put to the default bucket whose value expires; see {@link Bucket#put(byte[], byte[],
+     * Adds a put with a time to live for the default bucket; see {@link Bucket#put(byte[], byte[],
      * Duration)}.
      */
     Batch put(byte[] key, byte[] value, Duration timeToLive);
 
-    /** Adds a put. */
+    /** Adds a put for the given bucket. */
     Batch put(Bucket bucket, byte[] key, byte[] value);
 
-    /** Adds a put whose value expires; see {@link Bucket#put(byte[], byte[], Duration)}. */
+    /** Adds a put with a time to live; see {@link Bucket#put(byte[], byte[], Duration)}. */
     Batch put(Bucket bucket, byte[] key, byte[] value, Duration timeToLive);
 
     /**
-     * Adds a put to the default bucket whose value can be read until a moment; see {@link
-     * Bucket#put(byte[], byte[], Instant)}.
+     * Adds a put with an expiry time for the default bucket; see {@link Bucket#put(byte[], byte[],
+     * Instant)}.
      */
     default Batch put(byte[] key, byte[] value, Instant expiry) {
         throw new UnsupportedOperationException("put until an instant");
     }
 
-    /**
-     * Adds a put whose value can be read until a moment; see {@link Bucket#put(byte[], byte[],
-     * Instant)}.
-     */
+    /** Adds a put with an expiry time; see {@link Bucket#put(byte[], byte[], Instant)}. */
     default Batch put(Bucket bucket, byte[] key, byte[] value, Instant expiry) {
         throw new UnsupportedOperationException("put until an instant");
     }
 
-    /** Adds a delete from the default bucket. */
+    /** Adds a delete for the default bucket. */
     Batch delete(byte[] key);
 
-    /** Adds a delete. */
+    /** Adds a delete for the given bucket. */
     Batch delete(Bucket bucket, byte[] key);
 
-    /**
-     * Adds the removal of a range of keys from the default bucket; see {@link
-     * Bucket#deleteRange(Range)}.
-     */
+    /** Adds a range deletion for the default bucket; see {@link Bucket#deleteRange(Range)}. */
     Batch deleteRange(Range range);
 
-    /** Adds the removal of a range of keys; see {@link Bucket#deleteRange(Range)}. */
+    /** Adds a range deletion; see {@link Bucket#deleteRange(Range)}. */
     Batch deleteRange(Bucket bucket, Range range);
 
-    /** Returns how many operations were added. Removals of empty ranges are not counted. */
+    /** Returns the number of operations added. Deletions of empty ranges are not counted. */
     int count();
 }

@@ -1,43 +1,45 @@
 package dev.logkv;
 
 /**
- * A compression algorithm for the blocks of sorted tables. The engine contains none itself. It
- * finds implementations with {@link java.util.ServiceLoader}, in modules such as {@code logkv-lz4}.
+ * The service provider interface for compressing table blocks. The engine has no built-in
+ * compressor. It finds implementations with {@link java.util.ServiceLoader}, in modules such as
+ * {@code logkv-lz4}.
  *
- * <p>The engine creates and calls a compressor on its own threads, and any number of them may use
- * it at the same time. This can happen while a caller waits in {@link LogKV#open}, so the static
- * initializer of the class must not open a store.
+ * <p>Implementations must be thread-safe. The engine creates and calls them on its own threads,
+ * possibly while a caller is blocked in {@link LogKV#open}, so their static initializers must not
+ * open a store.
  *
- * <p>Every later release of an implementation must be able to decompress what an earlier one
- * compressed. An algorithm therefore keeps its id for ever.
+ * <p>Every release of an implementation must be able to decompress the output of all earlier
+ * releases, and must keep the same id.
  */
 public interface BlockCompressor {
 
     /**
-     * Returns the number that stands for this algorithm in tables, from 1 to 127. Numbers below 64
-     * are {@linkplain Compression assigned by LogKV}; 0 means that a block is not compressed. On
-     * disk: never renumber.
+     * Returns the id that identifies this algorithm in tables, from 1 to 127. Ids below 64 are
+     * {@linkplain Compression assigned by LogKV}, and 0 marks an uncompressed block. The id is
+     * stored on disk and must never change.
      */
     byte id();
 
     /**
-     * Compresses bytes.
+     * Compresses a block.
      *
-     * @param source the bytes to compress; not changed
-     * @param sourceBytes how many bytes to compress, from the start of {@code source}; at least 1
-     * @param target receives the result, from its start; bytes after the result may be overwritten
-     * @return the length of the result in bytes, or -1 if it does not fit into {@code target}
+     * @param source the input; not modified
+     * @param sourceBytes the number of bytes to compress, from the start of {@code source}; at
+     *     least 1
+     * @param target receives the output at offset 0; bytes after the output may be overwritten
+     * @return the length of the output in bytes, or -1 if it does not fit into {@code target}
      */
     int compress(byte[] source, int sourceBytes, byte[] target);
 
     /**
-     * Decompresses a result of {@link #compress}. The engine has verified its checksum before.
+     * Decompresses the output of {@link #compress}. The engine has already verified its checksum.
      *
-     * @param source the compressed bytes; not changed
-     * @param sourceBytes how many bytes to decompress, from the start of {@code source}
-     * @param target receives the result, from its start
-     * @param targetBytes the length of the original, in bytes
-     * @throws RuntimeException if the result does not have exactly {@code targetBytes} bytes
+     * @param source the compressed bytes; not modified
+     * @param sourceBytes the number of compressed bytes, from the start of {@code source}
+     * @param target receives the output at offset 0
+     * @param targetBytes the uncompressed length, in bytes
+     * @throws RuntimeException if the output is not exactly {@code targetBytes} bytes long
      */
     void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes);
 }

@@ -13,33 +13,34 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named, ordered key space of a store. Keys are ordered by their bytes, compared as unsigned
- * numbers from the first byte on.
+ * A named, ordered key space in a store, like a column family in RocksDB. Keys are sorted
+ * lexicographically as unsigned bytes.
  *
- * <p>A key has 0 to {@value LogKV#KEY_BYTES_MAX} bytes, a value 0 to {@value
- * LogKV#VALUE_BYTES_MAX}. Arrays that are passed in are copied before the call returns. Arrays that
- * are returned belong to the caller.
+ * <p>A key has 0 to {@value LogKV#KEY_BYTES_MAX} bytes, and a value 0 to {@value
+ * LogKV#VALUE_BYTES_MAX} bytes. Array arguments are copied before the call returns. Returned arrays
+ * belong to the caller.
  *
- * <p>Handles are cheap, need no closing, and may be used by any number of threads. A handle throws
- * {@link IllegalStateException} once its bucket was {@linkplain LogKV#dropBucket dropped}.
+ * <p>A bucket handle is thread-safe and cheap, and needs no closing. It throws {@link
+ * IllegalStateException} once its bucket has been {@linkplain LogKV#dropBucket dropped}.
  *
- * <p>When a write returns, every later read sees it, and it is as safe as its {@link Durability}
- * says. After a write that throws {@link LogKVException.Io}, the store may or may not contain it
- * when it is opened again, but never a part of it. After a {@link StackOverflowError} a write may
- * still appear. A write that throws anything else was not written.
+ * <p>When a write returns, it is visible to every later read, and as durable as its {@link
+ * Durability} specifies. Methods without that parameter use the store's {@linkplain
+ * Options.Builder#durability default durability}. If a write throws {@link LogKVException.Io}, it
+ * may or may not be present when the store is reopened, but never in part. After a {@link
+ * StackOverflowError}, a write may still become visible. Any other exception means that nothing was
+ * written.
  */
 public interface Bucket {
 
-    /** Returns the name, which is empty for the default bucket. */
+    /** Returns the bucket's name, which is empty for the default bucket. */
     String name();
 
     /**
-     * Stores a value under a key and replaces the value that was there. Uses the store's
+     * Stores a value under a key, replacing any existing value, with the store's default
      * durability.
      *
-     * @throws LogKVException.ReadOnly if an earlier fault has made the store read-only
-     * @throws LogKVException.OutOfSpace if the device has too little free space; nothing was
-     *     written
+     * @throws LogKVException.ReadOnly if an earlier failure has made the store read-only
+     * @throws LogKVException.OutOfSpace if the disk has too little free space; nothing was written
      */
     void put(byte[] key, byte[] value);
 
@@ -47,22 +48,23 @@ public interface Bucket {
     void put(byte[] key, byte[] value, Durability durability);
 
     /**
-     * Stores a value that expires. After that time the key reads as absent. The time of expiry is
-     * stored as wall-clock time in milliseconds, so a change of the system clock makes the value
-     * expire earlier or later.
+     * Stores a value with a time to live (TTL). Once it has expired, the key reads as absent. The
+     * expiry is stored as a wall-clock time in milliseconds, so adjusting the system clock makes
+     * the value expire earlier or later.
      *
-     * @param timeToLive how long the value can be read; more than zero, rounded up to milliseconds
+     * @param timeToLive must be positive; rounded up to milliseconds
      */
     void put(byte[] key, byte[] value, Duration timeToLive);
 
     /**
-     * Stores a value that expires like {@link #put(byte[], byte[], Duration)}, with the given
-     * durability.
+     * Stores a value with a time to live like {@link #put(byte[], byte[], Duration)}, with the
+     * given durability.
      */
     void put(byte[] key, byte[] value, Duration timeToLive, Durability durability);
 
     /**
-     * Stores a value that can be read until a moment. If that has passed, the key is absent.
+     * Stores a value that expires at an instant. If the instant is in the past, the key reads as
+     * absent.
      *
      * @param expiry rounded up to milliseconds
      * @see #put(byte[], byte[], Duration)
@@ -71,7 +73,10 @@ public interface Bucket {
         throw new UnsupportedOperationException("put until an instant");
     }
 
-    /** Stores a value that can be read until a moment, with the given durability. */
+    /**
+     * Stores an expiring value like {@link #put(byte[], byte[], Instant)}, with the given
+     * durability.
+     */
     default void put(byte[] key, byte[] value, Instant expiry, Durability durability) {
         throw new UnsupportedOperationException("put until an instant");
     }
@@ -79,7 +84,7 @@ public interface Bucket {
     /** Returns a copy of the value, or null if the key is absent. */
     byte @Nullable [] get(byte[] key);
 
-    /** Returns the entry of a key, which says when it expires, or null if the key is absent. */
+    /** Returns a key's entry, including its expiry, or null if the key is absent. */
     default @Nullable Entry entry(byte[] key) {
         Entry found = ceiling(key);
         return found != null && Arrays.equals(found.key(), key) ? found : null;
@@ -95,70 +100,80 @@ public interface Bucket {
         return first(Range.all().reversed());
     }
 
-    /** Returns the entry that a scan of a range comes to first, or null if there is none. */
+    /** Returns the first entry of a range in its scan direction, or null if there is none. */
     default @Nullable Entry first(Range range) {
         try (Cursor cursor = scan(range.limit(Math.min(1, range.limit())))) {
             return cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
         }
     }
 
-    /** Returns the entry with the greatest key that is not greater than a key, or null. */
+    /**
+     * Returns the entry with the greatest key less than or equal to the given key, or null if there
+     * is none.
+     */
     default @Nullable Entry floor(byte[] key) {
         return first(Range.to(Range.all().after(key).from()).reversed());
     }
 
-    /** Returns the entry with the least key that is not less than a key, or null. */
+    /**
+     * Returns the entry with the least key greater than or equal to the given key, or null if there
+     * is none.
+     */
     default @Nullable Entry ceiling(byte[] key) {
         return first(Range.from(key));
     }
 
     /**
-     * Returns copies of the values of several keys, in the order of the keys, with null for each
-     * absent key. All values are from the same moment.
+     * Returns copies of the values of several keys, in the order of {@code keys}, with null for
+     * each absent key. All values are read at the same point in time.
      */
     List<byte @Nullable []> getAll(List<byte[]> keys);
 
     /**
-     * Applies a function to a stored value without copying the value. The call allocates only the
-     * segment object, 40 bytes, and the JIT compiler often removes even that.
+     * Applies a function to a value without copying it (a zero-copy read). The call allocates only
+     * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates.
      *
-     * @param reader receives the value as a read-only segment, which is valid only until the
-     *     function returns. If several threads call this method, they call the function at the same
-     *     time. It should not write to the store. {@link Cursor} says what else it must not do with
-     *     the segment
-     * @return the result of the function, or null if the key is absent and the function was not
-     *     called
-     * @throws LogKVException.Io if the device cannot read the value, whatever the function returned
-     *     or threw
+     * @param reader receives the value as a read-only memory segment, which is valid only until the
+     *     function returns. Concurrent calls of this method run the function concurrently. It
+     *     should not write to the store. See {@link Cursor} for further restrictions on the memory
+     *     segment
+     * @return the result of the function, or null if the key is absent, in which case the function
+     *     is not called
+     * @throws LogKVException.Io if the value cannot be read from disk, regardless of what the
+     *     function returned or threw
      */
     <R extends @Nullable Object> @Nullable R read(
             byte[] key, Function<? super MemorySegment, ? extends R> reader);
 
     /**
-     * Replaces a value if it is the expected one. Atomic: of several threads that expect the same
-     * value, one succeeds. The new value does not expire, even if the old one did: pass an {@link
-     * Expiry} to change that.
+     * Atomically replaces a key's value if it equals the expected value. If several threads expect
+     * the same value, one succeeds. The new value does not expire, even if the old one had an
+     * expiry; pass an {@link Expiry} to set or keep one.
      *
-     * <p>To wait for other threads is not needed: read the value, compute the next one, and begin
-     * again if this returns false.
+     * <p>This allows read-modify-write without locks: read the value, compute the new one, and
+     * retry if this returns false.
      *
-     * @param expected the value that must be there, or null if the key must be absent or expired
-     * @param next the new value, or null to remove the key
-     * @return whether the expected value was there
+     * @param expected the expected value, or null if the key must be absent or expired
+     * @param next the new value, or null to delete the key
+     * @return whether the key had the expected value
      */
     default boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
         throw new UnsupportedOperationException("compareAndSet");
     }
 
-    /** Does the same as above, with the given durability. */
+    /**
+     * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, with the given
+     * durability.
+     */
     default boolean compareAndSet(
             byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Durability durability) {
         throw new UnsupportedOperationException("compareAndSet");
     }
 
     /**
-     * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, and sets or keeps its
-     * expiry in the same step. With equal values, this renews a lease only for its holder.
+     * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, and atomically sets or
+     * keeps its expiry. With equal {@code expected} and {@code next}, this renews a lease only for
+     * its holder.
      */
     default boolean compareAndSet(
             byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Expiry expiry) {
@@ -179,9 +194,9 @@ public interface Bucket {
     }
 
     /**
-     * Stores a value if the key is absent or expired. Atomic.
+     * Atomically stores a value if the key is absent or expired.
      *
-     * @return null if the value was stored, else the value that is there
+     * @return null if the value was stored, otherwise the existing value
      */
     default byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
         throw new UnsupportedOperationException("putIfAbsent");
@@ -193,8 +208,8 @@ public interface Bucket {
     }
 
     /**
-     * Stores a value like {@link #putIfAbsent(byte[], byte[])}, and sets its expiry in the same
-     * step. An existing value keeps its own expiry.
+     * Stores a value like {@link #putIfAbsent(byte[], byte[])}, and atomically sets its expiry. An
+     * existing value keeps its own expiry.
      */
     default byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Expiry expiry) {
         throw new UnsupportedOperationException("putIfAbsent with an expiry");
@@ -209,59 +224,61 @@ public interface Bucket {
     }
 
     /**
-     * Adds a number to a counter and returns the result. Atomic: no addition is lost. A counter is
-     * a value of eight bytes, a long with the highest byte first, as {@link Codec#ofLong} has it;
-     * an absent or expired key counts as 0. The counter does not expire, even if it did before:
-     * pass an {@link Expiry} to change that.
+     * Atomically adds to a counter and returns the new count. A counter is an 8-byte big-endian
+     * {@code long}, as encoded by {@link Codec#ofLong}. An absent or expired key counts as 0. The
+     * new value does not expire, even if the old one had an expiry; pass an {@link Expiry} to set
+     * or keep one.
      *
-     * @throws IllegalArgumentException if the value under the key does not have eight bytes
-     * @throws ArithmeticException if the result does not fit a long; the counter stays as it is
+     * @throws IllegalArgumentException if the existing value is not 8 bytes long
+     * @throws ArithmeticException if the result overflows a {@code long}; the counter is unchanged
      */
     default long add(byte[] key, long delta) {
         throw new UnsupportedOperationException("add");
     }
 
-    /** Adds a number like {@link #add(byte[], long)}, with the given durability. */
+    /** Adds to a counter like {@link #add(byte[], long)}, with the given durability. */
     default long add(byte[] key, long delta, Durability durability) {
         throw new UnsupportedOperationException("add");
     }
 
     /**
-     * Adds a number like {@link #add(byte[], long)}, and sets or keeps the counter's expiry in the
-     * same step. {@link Expiry#keepOrAfter} counts within a fixed window.
+     * Adds to a counter like {@link #add(byte[], long)}, and atomically sets or keeps its expiry.
+     * Use {@link Expiry#keepOrAfter} to count within a fixed time window.
      */
     default long add(byte[] key, long delta, Expiry expiry) {
         throw new UnsupportedOperationException("add with an expiry");
     }
 
-    /** Adds a number like {@link #add(byte[], long, Expiry)}, with the given durability. */
+    /** Adds to a counter like {@link #add(byte[], long, Expiry)}, with the given durability. */
     default long add(byte[] key, long delta, Expiry expiry, Durability durability) {
         throw new UnsupportedOperationException("add with an expiry");
     }
 
     /**
-     * Changes a value to what a function makes of it, as one step. If another thread was faster,
-     * the function is called again. It should change nothing else. The new value does not expire,
-     * even if the old one did: pass an {@link Expiry} to change that.
+     * Atomically replaces a key's value with the result of a function. If another thread changes
+     * the value first, the function is called again, so it should have no side effects. The new
+     * value does not expire, even if the old one had an expiry; pass an {@link Expiry} to set or
+     * keep one.
      *
-     * @param function receives the value, or null if the key is absent. It returns the new value,
-     *     or null to remove the key. It may not write to the store
-     * @return the new value, or null
-     * @throws LogKVException.Conflict if others were faster every time; nothing was written
+     * @param function receives the current value, or null if the key is absent, and returns the new
+     *     value, or null to delete the key. It must not write to the store
+     * @return the new value, or null if there is none
+     * @throws LogKVException.Conflict if every attempt conflicted with another write; nothing was
+     *     written
      */
     default byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
         throw new UnsupportedOperationException("compute");
     }
 
-    /** Changes a value like {@link #compute(byte[], UnaryOperator)}, with the given durability. */
+    /** Updates a value like {@link #compute(byte[], UnaryOperator)}, with the given durability. */
     default byte @Nullable [] compute(
             byte[] key, UnaryOperator<byte @Nullable []> function, Durability durability) {
         throw new UnsupportedOperationException("compute");
     }
 
     /**
-     * Changes a value like {@link #compute(byte[], UnaryOperator)}, and sets or keeps its expiry in
-     * the same step.
+     * Updates a value like {@link #compute(byte[], UnaryOperator)}, and atomically sets or keeps
+     * its expiry.
      */
     default byte @Nullable [] compute(
             byte[] key, UnaryOperator<byte @Nullable []> function, Expiry expiry) {
@@ -269,7 +286,7 @@ public interface Bucket {
     }
 
     /**
-     * Changes a value like {@link #compute(byte[], UnaryOperator, Expiry)}, with the given
+     * Updates a value like {@link #compute(byte[], UnaryOperator, Expiry)}, with the given
      * durability.
      */
     default byte @Nullable [] compute(
@@ -281,10 +298,10 @@ public interface Bucket {
     }
 
     /**
-     * Removes the entry that a scan of a range comes to first, and returns it. Atomic: of several
-     * threads, each gets another entry. So a bucket can be a queue, whose first entries are those
-     * with the least keys, or with the greatest if the range is reversed. A transaction that has
-     * read from the range may conflict with this, even if it has read other keys.
+     * Atomically removes and returns the first entry of a range: the one with the least key, or the
+     * greatest if the range is reversed. Concurrent callers get different entries, so a bucket can
+     * serve as a queue. A transaction that has read from the range may conflict with this call,
+     * even if it read other keys.
      *
      * @return the entry, or null if there is none
      */
@@ -292,62 +309,62 @@ public interface Bucket {
         throw new UnsupportedOperationException("takeFirst");
     }
 
-    /** Takes an entry like {@link #takeFirst(Range)}, with the given durability. */
+    /** Removes and returns an entry like {@link #takeFirst(Range)}, with the given durability. */
     default @Nullable Entry takeFirst(Range range, Durability durability) {
         throw new UnsupportedOperationException("takeFirst");
     }
 
-    /** Removes a key, with the store's durability. Does nothing to an absent key. */
+    /** Deletes a key, with the store's default durability. Deleting an absent key has no effect. */
     void delete(byte[] key);
 
-    /** Removes a key, with the given durability. */
+    /** Deletes a key, with the given durability. */
     void delete(byte[] key, Durability durability);
 
     /**
-     * Removes all keys of a range, with the store's durability. The time it takes does not depend
-     * on the number of keys. The direction of the range does not matter.
+     * Deletes all keys in a range, with the store's default durability. This writes one range
+     * tombstone, so its time does not depend on the number of keys. The direction of the range is
+     * ignored.
      *
-     * @throws IllegalArgumentException if the range has a limit, or if a bound is longer than the
-     *     longest key
+     * @throws IllegalArgumentException if the range has a limit, or if a bound exceeds the maximum
+     *     key length
      */
     void deleteRange(Range range);
 
-    /** Removes all keys of a range, with the given durability. */
+    /** Deletes a range like {@link #deleteRange(Range)}, with the given durability. */
     void deleteRange(Range range, Durability durability);
 
     /**
-     * Stores very many entries at once. They are written to their final place, and not to the log.
-     * All of them are stored, or none. Until then nobody sees any of them, and when this returns
-     * they are on the device.
+     * Bulk-loads entries by writing tables directly, bypassing the log. The load is atomic: no
+     * entry is visible until all are stored. They are durable when this returns, and overwrite
+     * existing keys.
      *
      * <pre>{@code
      * bucket.load(load -> rows.forEach(row -> load.put(key(row), value(row))));
      * }</pre>
      *
-     * <p>Millions of entries that are put in the order of their keys take about half the time of
-     * puts, and are written once. Others are sorted on the device first, which takes twice the
-     * space for that time, and as long as puts or longer. For a few thousand entries, {@link
-     * LogKV#write} is better: each load begins a new file of the log, of up to 64 MiB, which stays
-     * as long as a feed or a backup needs it. Entries replace those that are in the bucket already.
-     * Others can read and write meanwhile; in the end, writers wait for some milliseconds.
+     * <p>Sorted input is written once; for millions of entries, that takes about half as long as
+     * individual puts. Unsorted input is first sorted on disk, which temporarily needs twice the
+     * space and takes at least as long as puts. For a few thousand entries, use {@link LogKV#write}
+     * instead: each load starts a new log segment of up to 64 MiB, which is retained as long as a
+     * feed or a backup needs it. Other threads can read and write during a load. Writers stall for
+     * a few milliseconds at its end.
      *
-     * <p>A {@link ChangeFeed} returns a load in pieces. A backup cannot be restored to a moment
-     * between a load and the next backup.
+     * <p>A {@link ChangeFeed} returns a load in pieces. Points in time between a load and the next
+     * backup cannot be restored.
      *
-     * @param source puts the entries; it is called on the calling thread. What it throws ends the
-     *     load
-     * @return how many entries were stored, each key counted once
-     * @throws LogKVException.OutOfSpace if the device has too little free space; nothing was stored
+     * @param source supplies the entries, on the calling thread. If it throws, the load is aborted
+     * @return the number of distinct keys stored
+     * @throws LogKVException.OutOfSpace if the disk has too little free space; nothing was stored
      */
     default <X extends Exception> long load(Load.Source<X> source) throws X {
         return load(source, ProgressListener.NONE);
     }
 
     /**
-     * Stores entries like {@link #load(Load.Source)}.
+     * Bulk-loads entries like {@link #load(Load.Source)}, and reports progress.
      *
-     * @param progress is told how far it is with merging, once all entries were put. There is
-     *     nothing to merge if they came in order
+     * @param progress receives the progress of the merge phase, which follows the last put. Sorted
+     *     input needs no merge
      */
     default <X extends Exception> long load(Load.Source<X> source, ProgressListener progress)
             throws X {
@@ -355,24 +372,24 @@ public interface Bucket {
     }
 
     /**
-     * Returns about how many entries a range has, after reading a bounded number of keys. Numbers
-     * up to 4,000 are exact, unless the range has a corrupt block, or more than 20,000 deleted or
-     * expired keys that no scan has passed yet. Otherwise, keys that were overwritten or deleted
-     * may still count, some of them several times, until they are compacted.
+     * Returns an estimate of the number of entries in a range, reading a bounded number of keys.
+     * Counts up to 4,000 are exact, unless the range has a corrupt block, or more than 20,000
+     * deleted or expired keys that no scan has passed yet. Otherwise, overwritten or deleted keys
+     * may still be counted, some of them several times, until they are compacted.
      */
     default long estimateCount(Range range) {
         throw new UnsupportedOperationException("estimateCount");
     }
 
     /**
-     * Returns a cursor over the entries of a range as they are now. It does not see later writes.
-     * It must be closed.
+     * Returns a cursor over the entries of a range at this point in time. It does not see later
+     * writes. The caller must close it.
      */
     Cursor scan(Range range);
 
     /**
-     * Returns this bucket as a map. The map is a view: it reads and writes the bucket, with the
-     * store's durability, and keeps no entries in memory.
+     * Returns a live, thread-safe map view of this bucket. The map reads and writes the bucket
+     * directly, with the store's default durability, and caches no entries.
      *
      * <pre>{@code
      * ConcurrentNavigableMap<String, Long> visits =
@@ -381,28 +398,29 @@ public interface Bucket {
      * visits.tailMap("b").forEach((user, count) -> System.out.println(user + " " + count));
      * }</pre>
      *
-     * <p>Every method that changes one key is atomic, also {@code compute}, {@code merge} and
-     * {@code pollFirstEntry}. A function that is passed to them runs without a lock, and runs again
-     * if another thread has changed the value in the meantime; it may not write to the store.
-     * Values that the map stores do not expire. Neither keys nor values can be null. Arrays are
-     * equal values if their elements are equal.
+     * <p>Every single-key update is atomic, including {@code compute}, {@code merge} and {@code
+     * pollFirstEntry}. A function passed to such a method runs without a lock, and runs again if
+     * another thread changes the value first. It must not write to the store. Values that the map
+     * stores do not expire. Null keys and values are not permitted. Array values are compared by
+     * content.
      *
-     * <p>Some methods cost more than in other maps. {@code size()} counts the entries one by one,
-     * up to {@link Integer#MAX_VALUE}; {@code isEmpty()} looks at only one. {@code put} and {@code
-     * remove} read the old value to return it, which {@link #put(byte[], byte[])} and {@link
-     * #delete(byte[])} do not.
+     * <p>Some methods cost more than in other maps. {@code size()} scans the entries, counting up
+     * to {@link Integer#MAX_VALUE}; {@code isEmpty()} reads only one. {@code put} and {@code
+     * remove} read the old value in order to return it, unlike {@link #put(byte[], byte[])} and
+     * {@link #delete(byte[])}.
      *
-     * <p>Iterators and streams read the entries in pages and keep no cursor open. They may or may
-     * not show what is written meanwhile. An iterator over entries or values removes an entry only
-     * if it still has the value that was shown. An iterator is not thread-safe: once calls from two
-     * threads overlap, it throws {@link IllegalStateException}.
+     * <p>Iterators and streams read entries in pages and keep no cursor open. They are weakly
+     * consistent: they may or may not reflect concurrent writes. An iterator over entries or values
+     * removes an entry only if it still has the value that was returned. Iterators are not
+     * thread-safe, and throw {@link IllegalStateException} once calls from two threads have
+     * overlapped.
      *
-     * <p>A method that changes one key and fails to decode its entry has changed nothing. To remove
+     * <p>A single-key update that fails to decode the existing entry changes nothing. To remove
      * such an entry, use {@link #delete(byte[])}. Inside a transaction, use {@link
      * Transaction#asMap}.
      *
-     * @param keys the codec of the keys, which decides their order
-     * @param values the codec of the values
+     * @param keys the key codec, which determines the order of the map
+     * @param values the value codec
      */
     default <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values) {
         return asMap(keys, values, Expiry.never());

@@ -5,18 +5,23 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One operation of a {@link ChangeBatch}. */
+/**
+ * One operation in a {@link ChangeBatch}. Changes are thread-safe as long as their arrays are not
+ * modified.
+ */
 public sealed interface Change {
 
-    /** Returns the name of the bucket, as it was then; empty for the default bucket. */
+    /**
+     * Returns the name that the bucket had at the time of the change; empty for the default bucket.
+     */
     String bucket();
 
     /**
-     * A value was stored.
+     * A put.
      *
-     * @param expiry when it expires, or null for never
+     * @param expiry when the value expires, or null if it does not
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by their bytes
+    @SuppressWarnings("ArrayRecordComponent") // compared by content
     record Put(String bucket, byte[] key, byte[] value, @Nullable Instant expiry)
             implements Change {
 
@@ -35,8 +40,8 @@ public sealed interface Change {
         }
     }
 
-    /** A key was removed. It may not have existed. */
-    @SuppressWarnings("ArrayRecordComponent") // compared by its bytes
+    /** The deletion of a key, which may not have existed. */
+    @SuppressWarnings("ArrayRecordComponent") // compared by content
     record Delete(String bucket, byte[] key) implements Change {
 
         @Override
@@ -52,9 +57,9 @@ public sealed interface Change {
         }
     }
 
-    /** All keys of a range were removed. */
+    /** The deletion of all keys in a range. */
     record DeleteRange(String bucket, Range range) implements Change {}
 
-    /** The bucket was dropped, with everything in it. */
+    /** The deletion of a bucket and all its entries. */
     record DropBucket(String bucket) implements Change {}
 }

@@ -4,16 +4,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What one write, batch or transaction has changed.
+ * The changes of one write, batch or transaction, as returned by a {@link ChangeFeed}. Thread-safe
+ * as long as the arrays of its changes are not modified.
  *
- * @param sequence sequence number of its last operation, greater than that of every batch before;
- *     or that of the batch before, if this one is continued, so that whoever goes on after it
- *     begins the load again. To resume or to detect repeats, use {@link ChangeFeed#position}, which
- *     differs for every batch
- * @param time when it was written
- * @param changes in the order in which they were made; of two on one key the later one counts
- * @param isContinued whether the next batch has more of the same. Only {@linkplain Bucket#load bulk
- *     loads} come in pieces. Each has all puts of some keys, in the order of the keys
+ * @param sequence the sequence number of the last operation, greater than that of every earlier
+ *     batch. If {@code isContinued} is true, it repeats the previous batch's number instead, so
+ *     that a consumer that resumes after it restarts the load. To resume or to detect duplicates,
+ *     use {@link ChangeFeed#position}, which differs for every batch
+ * @param time when the batch was written
+ * @param changes the changes in write order; the last change to a key wins
+ * @param isContinued whether the next batch continues this one. Only {@linkplain Bucket#load bulk
+ *     loads} are split into pieces. Each piece has all puts for a subset of the keys, in key order
  */
 public record ChangeBatch(long sequence, Instant time, List<Change> changes, boolean isContinued) {
 

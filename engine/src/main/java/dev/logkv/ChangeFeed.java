@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows what is written to a store: whole batches, in their order, each once, and none left out.
- * Search indexes, caches and other services keep in step by it.
+ * An ordered stream of the batches written to a store (change data capture). It returns every batch
+ * once, complete and in order. Use it to keep a search index, a cache or another service up to
+ * date.
  *
  * <pre>{@code
  * try (ChangeFeed feed = db.changes("search", FeedStart.snapshot())) {
@@ -24,111 +25,117 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A batch comes when it is durable: what was written with {@link Durability#SYNC} at once, and
- * the rest about a second later. So nobody sees a change that a loss of power takes back. Writers
+ * <p>A feed returns only durable batches, so a consumer never sees a change that a power loss can
+ * undo. {@link Durability#SYNC} writes appear immediately, and others after about a second. Writers
  * never wait for a feed.
  *
- * <p>Only a {@linkplain Bucket#load bulk load} comes in several batches. A feed that goes on in the
- * middle of one begins it again, unless it resumes from a {@link #position}.
+ * <p>Only a {@linkplain Bucket#load bulk load} is split into several batches. A feed that resumes
+ * in the middle of a load restarts it, unless it resumes from a {@link #position}.
  *
- * <p>A feed with a name goes on where it was acknowledged last, also after a crash; what came after
- * that comes again. The store keeps its log for it, up to 1 GiB and for seven days. When more than
- * that is missed, or the device is nearly full, {@link #next} throws {@link FeedLost}: changes are
- * never left out silently.
+ * <p>A named feed resumes at its last acknowledged position, even after a crash, and redelivers all
+ * later batches. By default, the store retains up to 1 GiB and seven days of log for it; see {@link
+ * #keep}. If the consumer falls further behind, or the disk is nearly full, {@link #next} throws
+ * {@link FeedLost}. A feed never skips changes silently.
  *
- * <p>A checkpoint, a restored store and a repaired store do not continue the original's feeds: see
+ * <p>A checkpoint, a restored store and a repaired store do not continue the original's feeds; see
  * {@link LogKV#changes(String, FeedStart)}.
  *
- * <p>Thread-safe, but {@link #position} and {@link #acknowledge()} cover the batches returned to
- * all threads. Must be closed.
+ * <p>A feed is thread-safe, but {@link #position} and {@link #acknowledge()} cover the batches
+ * returned to all threads. It must be closed.
  */
 public interface ChangeFeed extends AutoCloseable {
 
     /**
-     * Returns the content of the store where this feed begins. Null unless it began with {@link
-     * FeedStart#snapshot}, or if it goes on from an earlier time. It is closed together with the
-     * feed, or earlier: while it is open, the store keeps all that it shows.
+     * Returns a snapshot of the store at the start of this feed. Returns null if the feed was not
+     * started with {@link FeedStart#snapshot}, or if it resumed from an earlier position. The
+     * snapshot is closed with the feed, but may be closed earlier: while it is open, the store
+     * retains all data that it can see.
      */
     @Nullable Snapshot snapshot();
 
     /**
-     * Returns the next batch, or null if none is there by now.
+     * Returns the next batch without waiting, or null if none is available yet.
      *
-     * @throws FeedLost if the next one is gone, or the store's files were replaced by another
-     *     history
-     * @throws LogKVException if the log cannot be read, or is damaged there
+     * @throws FeedLost if the next batch is no longer in the log, or the store's files were
+     *     replaced by those of another timeline
+     * @throws LogKVException if the log cannot be read or is corrupt at this position
      */
     @Nullable ChangeBatch next();
 
     /**
-     * Returns the next batch. Waits until there is one, but not longer than told; then it returns
-     * null.
+     * Returns the next batch, waiting for one if necessary. Returns null on timeout.
      *
-     * @throws InterruptedException if the thread is interrupted while it waits; nothing was lost
+     * @param patience the maximum time to wait
+     * @throws InterruptedException if the thread is interrupted while waiting; no batch is lost
      */
     @Nullable ChangeBatch next(Duration patience) throws InterruptedException;
 
     /**
-     * Returns the sequence number up to which this feed has returned everything. It also grows when
-     * there is nothing to return, as for a bucket that was created. {@link FeedStart#after} goes on
-     * from there.
+     * Returns the sequence number up to which this feed has returned all changes. It also advances
+     * over operations that produce no batch, such as the creation of a bucket. {@link
+     * FeedStart#after} resumes from this number.
      */
     long sequence();
 
     /**
-     * Returns the position after everything that was returned, including the snapshot. {@link
-     * LogKV#changesAfter(String, FeedPosition)} resumes exactly there, also inside a bulk load.
+     * Returns the position after everything returned so far, including the snapshot. {@link
+     * LogKV#changesAfter(String, FeedPosition)} resumes exactly there, even inside a bulk load.
      */
     default FeedPosition position() {
         throw new UnsupportedOperationException("position");
     }
 
     /**
-     * Returns the names of the buckets whose creation the last call of {@link #next} passed, before
-     * the batch or the null that it returned. A consumer needs them only to mirror empty buckets.
+     * Returns the names of the newly created buckets that the last call of {@link #next} passed
+     * before it returned a batch or null. A consumer needs them only to mirror empty buckets.
      */
     default List<String> createdBuckets() {
         throw new UnsupportedOperationException("createdBuckets");
     }
 
     /**
-     * Says that everything that was returned is done with, the snapshot too. The next feed of this
-     * name goes on after it. Takes a sync of a small file, so call it for many batches at a time.
+     * Marks everything returned so far as processed, including the snapshot. The next feed with
+     * this name resumes after it. Each call fsyncs a small file, so call it once for many batches.
      *
-     * @throws IllegalStateException if this feed has no name
-     * @throws FeedLost if the store was replaced, or another consumer has moved this feed
+     * @throws IllegalStateException if this feed is unnamed
+     * @throws FeedLost if the store was replaced, or another consumer has moved this feed's
+     *     position
      */
     void acknowledge();
 
     /**
-     * Says that everything up to a sequence number is done with, for whoever works on several
-     * batches at a time. The next feed of this name may begin a little earlier than that.
+     * Marks everything up to a sequence number as processed. This is for consumers that work on
+     * several batches at a time. The next feed with this name may resume slightly earlier.
      *
-     * @param sequence of a batch that was returned; an earlier one than before changes nothing
-     * @throws IllegalArgumentException if it was not returned yet
-     * @throws IllegalStateException if this feed has no name
+     * @param sequence the sequence number of a returned batch; a number below the last acknowledged
+     *     one has no effect
+     * @throws IllegalArgumentException if the feed has not reached the sequence number
+     * @throws IllegalStateException if this feed is unnamed
      */
     void acknowledge(long sequence);
 
     /**
-     * Like {@link #acknowledge(long)}, for a {@link #position} of this feed.
+     * Acknowledges like {@link #acknowledge(long)}, up to a {@link #position} of this feed.
      *
-     * @throws IllegalArgumentException if it belongs to another store, or was not reached yet
+     * @throws IllegalArgumentException if the position belongs to another store, or the feed has
+     *     not reached it
      */
     default void acknowledge(FeedPosition position) {
         throw new UnsupportedOperationException("acknowledge");
     }
 
     /**
-     * Says how much of its log the store keeps for this feed, and for how long. Unless told, that
-     * is 1 GiB and seven days. It stays so for later feeds of this name.
+     * Sets how much log the store retains for this feed, and for how long. The defaults are 1 GiB
+     * and seven days. The limits persist for later feeds with this name.
      *
-     * @param bytes size of the files that are kept at most, beside what the store needs itself
-     * @throws IllegalStateException if this feed has no name
+     * @param bytes the maximum size of the retained files, in addition to those that the store
+     *     itself needs
+     * @param time the maximum retention time
+     * @throws IllegalStateException if this feed is unnamed
      */
     void keep(long bytes, Duration time);
 
-    /** Ends the feed. What has a name can go on later. Closing twice does nothing. */
+    /** Closes the feed. A named feed can be resumed later. Closing a closed feed has no effect. */
     @Override
     void close();
 }

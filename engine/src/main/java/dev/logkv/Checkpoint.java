@@ -4,15 +4,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A copy of a store that {@link LogKV#checkpoint} has made.
+ * The result of {@link LogKV#checkpoint}, which describes a point-in-time copy of a store.
+ * Immutable and thread-safe.
  *
- * @param directory where it is
- * @param sequence sequence number of the newest operation in it
- * @param linkedBytes length of the files that it shares with the store
- * @param copiedBytes length of the files that are its own
- * @param duration how long it took in all
- * @param syncDuration the part of this in which the device made things durable: what the store had
- *     not synced yet, and the files of the copy
+ * @param directory the checkpoint's directory
+ * @param sequence the sequence number of its newest operation
+ * @param linkedBytes the size of the files that it shares with the store through hard links
+ * @param copiedBytes the size of the files that were copied
+ * @param duration the total time taken
+ * @param syncDuration the part of that time spent in fsync, for the store's unsynced data and the
+ *     checkpoint's files
  */
 public record Checkpoint(
         Path directory,

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Turns values of a type into bytes and back. Keys need a {@link KeyCodec}, whose bytes have the
- * order of the type; values need any codec.
+ * Converts values of a type to bytes and back. Values can use any codec. Keys need a {@link
+ * KeyCodec}, whose encoding preserves the order of the type.
  *
  * <pre>{@code
  * record Person(String name, int age, List<String> emails) {}
@@ -25,71 +25,68 @@ import java.util.function.Function;
  * Person ada = value == null ? null : people.decode(value);
  * }</pre>
  *
- * <p>The bytes of the codecs here never change from one release to the next. They are described in
- * {@code docs/format/codecs.md}. These codecs are immutable and may be used by any number of
- * threads; one's own should be, too.
+ * <p>The encodings of the built-in codecs never change between releases, and are specified in
+ * {@code docs/format/codecs.md}. The built-in codecs are immutable and thread-safe; custom codecs
+ * should be too.
  *
- * @param <T> the type of the values, none of which is null
+ * @param <T> the value type; null values are not permitted
  */
 public interface Codec<T> {
 
     /**
-     * Returns a value as bytes. The caller must not change the array.
+     * Encodes a value. The caller must not modify the returned array.
      *
-     * @throws IllegalArgumentException if these bytes cannot stand for the value
+     * @throws IllegalArgumentException if this codec cannot represent the value
      */
     byte[] encode(T value);
 
     /**
-     * Returns the value that some bytes stand for. It may keep the array.
+     * Decodes a value. The result may retain the array.
      *
-     * @throws IllegalArgumentException if the bytes stand for no value; the message says what was
-     *     expected and found
+     * @throws IllegalArgumentException if the bytes are not a valid encoding; the message says what
+     *     was expected and what was found
      */
     T decode(byte[] bytes);
 
     /**
-     * Returns a codec made of two functions, for example those of a library for JSON or Protobuf.
-     * What they throw, the codec throws.
+     * Returns a codec that delegates to two functions, such as those of a JSON or Protobuf library.
+     * Their exceptions propagate to the caller.
      */
     static <T> Codec<T> of(
             Function<? super T, byte[]> encode, Function<byte[], ? extends T> decode) {
         return new FunctionCodec<>(encode, decode);
     }
 
-    /** Returns the codec that leaves bytes as they are. It does not copy the array. */
+    /** Returns the identity codec for byte arrays. It does not copy the array. */
     static Codec<byte[]> ofBytes() {
         return Scalars.BYTES;
     }
 
-    /** Returns the codec of text as UTF-8. It refuses a surrogate without its other half. */
+    /** Returns the UTF-8 codec for strings. It rejects unpaired surrogates. */
     static Codec<String> ofString() {
         return Scalars.STRING;
     }
 
     /**
-     * Returns the codec of a number as eight bytes, the highest first, in two's complement. This is
-     * the usual form of a counter. Keys have another one, {@link KeyCodec#ofLong()}, because
-     * negative numbers would come last in this one.
+     * Returns the codec for a {@code long} as 8 bytes in big-endian two's complement, the usual
+     * format of a counter. For keys, use {@link KeyCodec#ofLong()}, because negative numbers would
+     * sort last in this encoding.
      */
     static Codec<Long> ofLong() {
         return Scalars.COUNTER;
     }
 
-    /**
-     * Returns the codec of a list. Elements may be null. The lists that it decodes cannot be
-     * changed.
-     */
+    /** Returns a codec for lists. Elements may be null. Decoded lists are unmodifiable. */
     static <T> Codec<List<T>> ofList(Codec<T> elements) {
         return ListCodec.of(elements);
     }
 
     /**
-     * Returns the codec of a record whose components have types that are known here: {@code int},
+     * Returns a positional codec for a record whose components have built-in types: {@code int},
      * {@code long}, {@code double}, {@code boolean} and their wrappers, {@link String}, {@code
      * byte[]}, {@link java.time.Instant}, {@link java.util.UUID}, {@link java.math.BigInteger},
      * {@link java.math.BigDecimal}, enums, records, and {@link List} and {@link java.util.Optional}
-     * of all these. Components are stored by position: for a record that may change, use {@link
+     * of any of these. Components are stored by position. For a record that may evolve, use {@link
      * #ofNamedRecord(MethodHandles.Lookup, Class)}.
      *
      * @see #ofRecord(MethodHandles.Lookup, Class, Map)
@@ -99,15 +96,15 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns the codec of a record, with codecs for types that are not known here, or that shall
-     * have another form.
+     * Returns a positional codec for a record, with custom codecs that add types or override
+     * built-in ones.
      *
      * <p>A component may be null, unless it is primitive or an {@code Optional}. Components are
-     * stored by position, so they can be renamed, but not removed, moved, or given another type.
+     * stored by position, so they can be renamed, but not removed, reordered or given another type.
      *
-     * <p>New components can be added at the end. In a value that was stored before, they are empty
-     * if they are a {@code List} or an {@code Optional}, zero or false if they are primitive, and
-     * null otherwise. The compact constructor can replace null by another default:
+     * <p>New components can be added at the end. In values that were stored earlier, they decode as
+     * empty for a {@code List} or an {@code Optional}, as zero or false for a primitive, and as
+     * null otherwise. A compact constructor can replace null with another default:
      *
      * <pre>{@code
      * record Task(String title, Integer priority) { // priority was added later
@@ -117,15 +114,15 @@ public interface Codec<T> {
      * }
      * }</pre>
      *
-     * <p>A value with more components than the record has is refused, because a program that stored
-     * it again would lose them.
+     * <p>A stored value with more components than the record is rejected, because writing it back
+     * would lose them.
      *
-     * @param lookup {@link MethodHandles#lookup()}, called in a class that can use the record and
-     *     the records in it. So nothing has to be opened to this module
-     * @param codecs what to use for a type wherever it occurs, also in lists and in other records.
-     *     The codec for a wrapper such as {@code Integer} is also that for its primitive type
-     * @throws IllegalArgumentException if there is no codec for a component, or if the lookup
-     *     cannot use a record
+     * @param lookup the result of {@link MethodHandles#lookup()} in a class that can access the
+     *     record and its nested records. No package has to be opened to this module
+     * @param codecs custom codecs by type, which also apply inside lists and nested records. The
+     *     codec for a wrapper such as {@code Integer} also applies to its primitive type
+     * @throws IllegalArgumentException if a component has no codec, or if the lookup cannot access
+     *     a record
      */
     static <T extends Record> Codec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
@@ -133,39 +130,40 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns a codec that stores each component of a record with its name and type, so that the
-     * record can change. It supports the types of {@link #ofRecord(MethodHandles.Lookup, Class)}.
-     * Each of the two refuses the bytes of the other.
+     * Returns a record codec that supports schema evolution by storing each component's name and
+     * type. It supports the same types as {@link #ofRecord(MethodHandles.Lookup, Class)}. The two
+     * codecs reject each other's encodings.
      *
-     * <p>When a stored value is decoded, also within nested records:
+     * <p>Decoding follows these rules, in nested records too:
      *
      * <ul>
-     *   <li>A moved component is found by its name.
-     *   <li>An added component is empty if it is a {@code List} or an {@code Optional}, zero or
-     *       false if it is primitive, and null otherwise.
-     *   <li>A renamed component needs {@link FormerNames}, and a removed one {@link
-     *       RemovedComponents}. Otherwise the value is refused, because storing it again would lose
-     *       data. So is a value with a component that a newer program has added.
-     *   <li>A component of another type is refused. {@code int}, {@code Integer} and {@code
-     *       Optional<Integer>} count as one type, and so on, but a primitive refuses a stored null.
+     *   <li>A reordered component is matched by name.
+     *   <li>An added component is empty for a {@code List} or an {@code Optional}, zero or false
+     *       for a primitive, and null otherwise.
+     *   <li>A renamed component needs {@link FormerNames}, and a removed one needs {@link
+     *       RemovedComponents}. Otherwise the value is rejected, because writing it back would lose
+     *       data. A value with a component that a newer program added is rejected too.
+     *   <li>A component whose type has changed is rejected. A primitive, its wrapper and an {@code
+     *       Optional} of it, such as {@code int}, {@code Integer} and {@code Optional<Integer>},
+     *       count as one type, but a primitive rejects a stored null.
      *   <li>Records are matched by their components and enums by their constants, so their classes
-     *       can be renamed. An unknown constant is refused.
+     *       can be renamed. An unknown constant is rejected.
      * </ul>
      *
-     * @throws IllegalArgumentException if there is no codec for a component, if the lookup cannot
-     *     use a record, or if a record declares a name twice
+     * @throws IllegalArgumentException if a component has no codec, if the lookup cannot access a
+     *     record, or if a record declares a name twice
      */
     static <T extends Record> Codec<T> ofNamedRecord(MethodHandles.Lookup lookup, Class<T> type) {
         return ofNamedRecord(lookup, type, Map.of());
     }
 
     /**
-     * Returns a codec like {@link #ofNamedRecord(MethodHandles.Lookup, Class)}, with codecs for
-     * further types.
+     * Returns a codec like {@link #ofNamedRecord(MethodHandles.Lookup, Class)}, with custom codecs
+     * for additional types.
      *
-     * @param codecs what to use for a type wherever it occurs. Such a type is identified by the
-     *     simple names of its class and type arguments. Its codec must keep reading the bytes that
-     *     it once wrote
+     * @param codecs custom codecs by type, which apply wherever the type occurs. Such a type is
+     *     identified by the simple names of its class and type arguments. Its codec must remain
+     *     able to decode everything that it has written
      */
     static <T extends Record> Codec<T> ofNamedRecord(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {

@@ -1,18 +1,22 @@
 package dev.logkv;
 
-/** How the blocks of sorted tables are compressed. */
+/**
+ * The compression algorithm for table blocks.
+ *
+ * @see Options.Builder#compression
+ */
 public enum Compression {
 
-    /** Blocks are not compressed. They are read without a copy. */
+    /** No compression. Blocks are read without copying. */
     NONE(0),
 
     /**
-     * Blocks are compressed with LZ4. Text takes about half the space, and each block that is read
-     * costs a few microseconds more.
+     * LZ4 compression. Text takes about half the space, and reading a block takes a few
+     * microseconds longer.
      *
-     * <p>Writing and reading such tables needs {@code dev.logkv:logkv-lz4} on the class path or
-     * module path. The blocks that were read last are kept decompressed outside the heap. They
-     * usually take up to 4 MiB for all stores of the process together, and never more than 64 MiB.
+     * <p>Writing or reading such tables needs {@code dev.logkv:logkv-lz4} on the class path or
+     * module path. Recently read blocks are cached off-heap in decompressed form. All stores of the
+     * process share this cache, which usually takes up to 4 MiB and never more than 64 MiB.
      */
     LZ4(1);
 
@@ -22,7 +26,10 @@ public enum Compression {
         this.id = (byte) id;
     }
 
-    /** Returns the number that stands for this algorithm in tables. On disk: never renumber. */
+    /**
+     * Returns the id that identifies this algorithm in tables. It is stored on disk and never
+     * changes.
+     */
     public byte id() {
         return id;
     }

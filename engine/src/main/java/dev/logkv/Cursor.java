@@ -5,62 +5,68 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A position in the entries of a {@link Range}. It visits each key once and shows the entries as
+ * An iterator over the entries of a {@link Range}. It visits each key once, and sees the entries as
  * they were when the scan began.
  *
- * <p>A new cursor stands before the first entry. It is not thread-safe, but may be handed from
- * thread to thread, and closed by any. Once {@link #next} overlaps with a call on another thread,
- * the cursor throws {@link IllegalStateException}. It must be closed. Every method but {@link
- * #close} throws {@link IllegalStateException} after the cursor or the store was closed. The
- * methods that return a key or a value also throw it if the last call of {@link #next} did not
- * return true.
+ * <p>A new cursor is positioned before the first entry. It must be closed. Every method except
+ * {@link #close} throws {@link IllegalStateException} once the cursor or the store is closed. The
+ * methods that return a key or a value also throw it unless the last call of {@link #next} returned
+ * true.
  *
- * <p>{@link #key} and {@link #value} return copies, which can be used without limits. {@link
- * #keySegment} and {@link #valueSegment} return memory that may belong to a mapped file, and a
- * failing device can make such memory unreadable at any time:
+ * <p>A cursor is not thread-safe, but can be handed from one thread to another, and any thread can
+ * close it. Once {@link #next} has overlapped with a call on another thread, the cursor throws
+ * {@link IllegalStateException}.
+ *
+ * <p>{@link #key} and {@link #value} return copies, which can be used without restriction. {@link
+ * #keySegment} and {@link #valueSegment} may return slices of a memory-mapped file, which a disk
+ * failure can make unreadable at any time:
  *
  * <ul>
- *   <li>Read a segment only with its {@code get} methods or by copying it, for example with {@code
- *       toArray}. Copy the bytes first for anything else, such as {@code mismatch}, or a checksum
- *       or a compressor that works on {@code asByteBuffer()}. If the device fails during such a
- *       call, the JVM may crash.
- *   <li>All pages of a segment have been read when it is returned. The operating system may have to
- *       read one again later. If the device fails then, the bytes are wrong, and shortly afterwards
- *       the JVM throws an {@link InternalError} in the thread that used them.
+ *   <li>Access such a memory segment only with its {@code get} methods or by copying it, for
+ *       example with {@code toArray}. For anything else, such as {@code mismatch}, or a checksum or
+ *       a compressor that works on {@code asByteBuffer()}, copy the bytes first. A disk failure
+ *       during such a call can crash the JVM.
+ *   <li>All its pages have been read when it is returned, but the operating system may evict a page
+ *       and read it again. If that read fails, the bytes are wrong, and shortly afterwards the JVM
+ *       throws an {@link InternalError} in the thread that accessed them.
  * </ul>
  *
- * <p>Every method that reads throws {@link LogKVException.Io} if the device fails. After {@link
- * #next} has thrown anything, the cursor cannot move any more; open a new one.
+ * <p>Every method that reads throws {@link LogKVException.Io} on a disk failure. Once {@link #next}
+ * has thrown any exception, the cursor cannot advance; open a new one.
  */
 public interface Cursor extends AutoCloseable {
 
-    /** Moves to the next entry. Returns false if there is none. */
+    /** Advances to the next entry. Returns false if there is none. */
     boolean next();
 
-    /** Returns a copy of the key. */
+    /** Returns a copy of the current key. */
     byte[] key();
 
-    /** Returns a copy of the value. */
+    /** Returns a copy of the current value. */
     byte[] value();
 
-    /** Returns when the entry expires, or null if it does not. */
+    /** Returns when the current entry expires, or null if it does not. */
     default @Nullable Instant expiry() {
         throw new UnsupportedOperationException("expiry");
     }
 
     /**
-     * Returns the key without a copy, as a read-only segment. It is valid until the next move or
-     * close; see above for its limits.
+     * Returns the current key as a read-only memory segment, without copying it. It is valid until
+     * the cursor advances or is closed. See the {@linkplain Cursor class description} for
+     * restrictions.
      */
     MemorySegment keySegment();
 
     /**
-     * Returns the value without a copy, as a read-only segment. It is valid until the next move or
-     * close; see above for its limits.
+     * Returns the current value as a read-only memory segment, without copying it. It is valid
+     * until the cursor advances or is closed. See the {@linkplain Cursor class description} for
+     * restrictions.
      */
     MemorySegment valueSegment();
 
-    /** Releases the files and memory that this cursor keeps. Closing twice does nothing. */
+    /**
+     * Releases the files and memory that this cursor pins. Closing a closed cursor has no effect.
+     */
     @Override
     void close();
 }

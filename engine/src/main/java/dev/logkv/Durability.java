@@ -1,21 +1,21 @@
 package dev.logkv;
 
-/** How safe a write is when the call returns. */
+/** Whether a write waits for the write-ahead log (WAL) to be fsynced before it returns. */
 public enum Durability {
 
     /**
-     * The write is in the page cache of the operating system. It survives if this process dies at
-     * any moment, but a power loss can take it.
+     * The write returns once it is in the operating system's page cache. It survives a process
+     * crash, but a power loss can undo it.
      *
-     * <p>A background sync every {@link Options#syncInterval()} limits how much a power loss can
-     * take. {@link LogKV#sync} forces one at once. Only the newest writes can be lost: if a write
-     * survives, all earlier ones do too.
+     * <p>A background fsync every {@link Options#syncInterval()} limits the loss, and {@link
+     * LogKV#sync} fsyncs immediately. Only the newest writes can be lost: if a write survives, so
+     * do all earlier ones.
      */
     BUFFERED,
 
     /**
-     * The write is on the device. So is every write that was acknowledged before it. Writers that
-     * wait at the same time share one sync (group commit).
+     * The write returns after an fsync of the log. It survives a power loss, as does every write
+     * that completed before it. Concurrent writers share one fsync (group commit).
      */
     SYNC
 }

@@ -6,14 +6,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key with its value. The arrays belong to the caller. Entries are equal if their bytes and their
- * expiry are.
+ * A key with its value and expiry. Entries are equal if their bytes and expiries are equal. The
+ * arrays belong to the caller; an entry is thread-safe as long as they are not modified.
  *
  * @param key the key
  * @param value the value
- * @param expiry when the key becomes absent, or null if the value does not expire
+ * @param expiry when the value expires, or null if it does not
  */
-@SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString look into the arrays
+@SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString use the content
 public record Entry(byte[] key, byte[] value, @Nullable Instant expiry) {
 
     @Override

@@ -3,22 +3,26 @@ package dev.logkv;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Something that happened in the background and that an operator may want to know about. */
+/**
+ * A background event that may interest an operator. Events are delivered to the {@linkplain
+ * Options.Builder#eventListener event listener}. They are immutable and thread-safe, apart from the
+ * exceptions that they refer to.
+ */
 public sealed interface Event {
 
-    /** Returns a description for people, on one line. */
+    /** Returns a one-line, human-readable description. */
     String message();
 
-    /** Returns whether this is a fault. Other events only inform. */
+    /** Returns whether this event reports a failure. Other events are informational. */
     boolean isFault();
 
     /**
-     * Opening the store cut off the end of the log. It held writes that were not yet durable when
-     * the machine or the process stopped.
+     * Recovery truncated a torn tail of the log. The tail contained writes that were not yet
+     * durable when the machine or the process stopped.
      *
-     * @param file name of the segment that was cut
-     * @param offset where its records end now, in bytes from the start of the file
-     * @param reason what was found there
+     * @param file the name of the truncated segment
+     * @param offset the byte offset in the file at which its records now end
+     * @param reason what recovery found at that offset
      */
     record TailCut(String file, long offset, String reason) implements Event {
         @Override
@@ -33,21 +37,22 @@ public sealed interface Event {
     }
 
     /**
-     * A background task failed. It runs again later, unless it has failed too often in a row.
+     * A background task failed. It is retried later, unless it has failed too many times in a row.
      *
-     * <p>This also reports each of {@link Stats#corruptFiles} once: the task is {@code compaction},
-     * and the cause is a {@link LogKVException.Corruption} that names the file. Compaction
-     * continues at once without that file, and no {@link TaskRecovered} follows.
+     * <p>This event also reports each of the {@link Stats#corruptFiles} once. In that case, the
+     * task is {@code compaction}, and the cause is a {@link LogKVException.Corruption} that names
+     * the file. Compaction continues immediately without that file, and no {@link TaskRecovered}
+     * follows.
      *
-     * @param task name of the task
-     * @param failures how often it has failed in a row
-     * @param retryMillis time until it runs again, in milliseconds, or {@link #NO_RETRY}
-     * @param cause what the task threw
+     * @param task the task name
+     * @param failures the number of consecutive failures
+     * @param retryMillis the delay until the retry, in milliseconds, or {@link #NO_RETRY}
+     * @param cause the exception that the task threw
      */
     record TaskFailed(String task, int failures, long retryMillis, Throwable cause)
             implements Event {
 
-        /** In place of a delay: the task is given up and does not run again. */
+        /** The value of {@code retryMillis} for a task that will not be retried. */
         public static final long NO_RETRY = -1;
 
         @Override
@@ -72,10 +77,10 @@ public sealed interface Event {
     }
 
     /**
-     * A background task that had failed works again.
+     * A background task succeeded after earlier failures.
      *
-     * @param task name of the task
-     * @param failures how often it had failed in a row
+     * @param task the task name
+     * @param failures the number of consecutive failures before the success
      */
     record TaskRecovered(String task, int failures) implements Event {
         @Override
@@ -91,10 +96,10 @@ public sealed interface Event {
     }
 
     /**
-     * The store has become read-only. It takes no more writes until it is closed and opened again.
+     * The store has become read-only. It rejects writes until it is closed and reopened.
      *
-     * @param reason why, in words
-     * @param cause the fault that caused it, or null
+     * @param reason a human-readable reason
+     * @param cause the failure that caused it, or null
      */
     record TurnedReadOnly(String reason, @Nullable Throwable cause) implements Event {
         @Override
@@ -109,11 +114,11 @@ public sealed interface Event {
     }
 
     /**
-     * The index of a segment had failed and was rebuilt from the log.
+     * A segment's memtable failed and was rebuilt from the log.
      *
-     * @param segment name of the segment's file
-     * @param entries how many operations the index contains
-     * @param cause the failure of the old index
+     * @param segment the segment's file name
+     * @param entries the number of operations in the memtable
+     * @param cause the failure of the old memtable
      */
     record IndexRebuilt(String segment, long entries, Throwable cause) implements Event {
         @Override
@@ -133,14 +138,14 @@ public sealed interface Event {
     }
 
     /**
-     * A cursor, a snapshot or a transaction was never closed, and the program no longer refers to
-     * it. The store has released what it kept. Use {@code try (...)} to close them.
+     * A cursor, snapshot or transaction became unreachable without being closed. The store has
+     * released its resources. Use try-with-resources to close these objects.
      *
      * @param what {@code cursor}, {@code snapshot} or {@code transaction}
-     * @param ageMillis how long ago it was opened, in milliseconds
-     * @param place a stack trace of where it was opened, or null if that was not recorded. It is
-     *     recorded for the first 1,000 of an open store, then for one in 1,024, and for all once a
-     *     leak was found
+     * @param ageMillis the time since it was opened, in milliseconds
+     * @param place the stack trace of the call that opened it, or null if none was recorded. An
+     *     open store records one for the first 1,000 such objects, then for one in 1,024, and for
+     *     all of them once it has found a leak
      */
     record Leaked(String what, long ageMillis, @Nullable Throwable place) implements Event {
         @Override
@@ -162,11 +167,11 @@ public sealed interface Event {
     }
 
     /**
-     * The device has too little free space, and flushes and merges cannot free any at present.
-     * Until there is space again, all writes except deletions are refused.
+     * The disk is low on space, and flushes and compactions currently cannot reclaim any. All
+     * writes except deletions are rejected until space is available.
      *
-     * @param freeBytes free space on the device, in bytes
-     * @param neededBytes free space that the next segment of the log needs, in bytes
+     * @param freeBytes the free disk space, in bytes
+     * @param neededBytes the free space that the next log segment needs, in bytes
      */
     record SpaceLow(long freeBytes, long neededBytes) implements Event {
         @Override

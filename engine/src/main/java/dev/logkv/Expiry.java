@@ -8,16 +8,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the value written by an atomic update expires. The value and its expiry are written in one
- * step. Immutable.
+ * The expiry policy (TTL) for the value that an atomic update writes. The value and its expiry are
+ * written atomically. Immutable and thread-safe.
  *
  * <pre>{@code
  * long requests = limits.add(client, 1, Expiry.keepOrAfter(Duration.ofMinutes(1)));
  * boolean renewed = leases.compareAndSet(name, me, me, Expiry.after(Duration.ofSeconds(30)));
  * }</pre>
  *
- * <p>A time to live counts from the update, so an instance can be a constant. Times are wall-clock
- * times, rounded up to milliseconds. An update that writes nothing leaves the expiry unchanged.
+ * <p>A time to live counts from the update, so an instance can be kept in a constant. Expiry times
+ * are wall-clock times, rounded up to milliseconds. An update that writes nothing leaves the expiry
+ * unchanged.
  */
 public final class Expiry {
 
@@ -83,9 +84,9 @@ public final class Expiry {
     }
 
     /**
-     * Returns when a new value expires, or null if it does not.
+     * Returns the expiry time of a new value under this policy, or null if it does not expire.
      *
-     * @param present the expiry of the value that it replaces; null if that has none or is absent
+     * @param present the expiry of the old value; null if it has none or the key is absent
      * @param now the time of the update
      */
     public @Nullable Instant resolve(@Nullable Instant present, Instant now) {

@@ -3,14 +3,17 @@ package dev.logkv;
 import java.time.Instant;
 
 /**
- * A feed that the store keeps its log for.
+ * The status of a named change feed, as returned by {@link LogKV#feeds}. Immutable and thread-safe.
  *
- * @param name of the feed
- * @param sequence up to this sequence number it was acknowledged
- * @param behindBytes how much was written to the log since, in bytes; bulk loads do not count
- * @param keptBytes size of the files that the store would have deleted without it, in bytes
- * @param acknowledged when it was last acknowledged, or made
- * @param isLost whether changes are gone that it has not returned: it ends with {@link FeedLost}
+ * @param name the feed name
+ * @param sequence the last acknowledged sequence number
+ * @param behindBytes the feed's lag: bytes written to the log after that sequence number, excluding
+ *     bulk loads
+ * @param keptBytes the size of the files that the store would have deleted without this feed, in
+ *     bytes
+ * @param acknowledged the time of the last acknowledgement, or of the feed's creation
+ * @param isLost whether changes that the feed has not returned are no longer in the log, so that it
+ *     will throw {@link FeedLost}
  */
 public record FeedInfo(
         String name,

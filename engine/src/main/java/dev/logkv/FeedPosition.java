@@ -7,19 +7,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a consumer has read a {@link ChangeFeed}. Store {@link #toString} atomically with the
- * changes that were applied, and resume with {@link LogKV#changesAfter(String, FeedPosition)}: no
- * change is repeated or skipped.
+ * A resume point in a {@link ChangeFeed}. For exactly-once processing, save {@link #toString}
+ * atomically with the applied changes, and resume with {@link LogKV#changesAfter(String,
+ * FeedPosition)}. No change is then repeated or skipped.
  *
  * <p>Unlike a sequence number, a position identifies its store, and differs for each piece of a
- * bulk load. Every other store refuses it, including a checkpoint and a restored or repaired store.
+ * bulk load. Every other store rejects it, including a checkpoint and a restored or repaired store.
  *
- * <p>Immutable. Two positions are equal if they denote the same point in the same store; their
- * texts may differ.
+ * <p>Immutable and thread-safe. Two positions are equal if they denote the same point in the same
+ * store, even if their text forms differ.
  */
 public final class FeedPosition implements Comparable<FeedPosition> {
 
-    /** See docs/format/position.md. Stored by users: never change. */
+    /** The text form; see docs/format/position.md. Users persist it: never change. */
     private static final Pattern TEXT =
             Pattern.compile(
                     "p1:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):(\\d{1,18}):(\\d{1,18})"
@@ -56,18 +56,21 @@ public final class FeedPosition implements Comparable<FeedPosition> {
         return storeId;
     }
 
-    /** Returns the last sequence number before this position; inside a load, before the load. */
+    /**
+     * Returns the last sequence number before this position. Inside a bulk load, that is the last
+     * one before the load.
+     */
     public long sequence() {
         return sequence;
     }
 
-    /** Returns whether some pieces of a bulk load come before this position, and others after. */
+    /** Returns whether this position is between two pieces of a bulk load. */
     public boolean isInsideLoad() {
         return loadedEntries > 0;
     }
 
     /**
-     * Compares by the order of the feed.
+     * Compares two positions in feed order.
      *
      * @throws IllegalArgumentException if the positions belong to different stores
      */
@@ -94,7 +97,7 @@ public final class FeedPosition implements Comparable<FeedPosition> {
         return Objects.hash(storeId, sequence, loadedEntries);
     }
 
-    /** Returns the text to store: at most 128 ASCII letters, digits, colons and hyphens. */
+    /** Returns the text form to persist: at most 128 ASCII letters, digits, colons and hyphens. */
     @Override
     public String toString() {
         return text;

@@ -1,31 +1,32 @@
 package dev.logkv;
 
-/** Where a {@link ChangeFeed} begins. */
+/** The starting point of a {@link ChangeFeed}. Immutable and thread-safe. */
 public sealed interface FeedStart {
 
-    /** Returns the present: the feed has what is written from now on. */
+    /** Starts at the current end of the log: the feed returns only later writes. */
     static FeedStart now() {
         return new Now();
     }
 
     /**
-     * Returns the present, together with all that the store has: {@link ChangeFeed#snapshot} shows
-     * that, and the feed has what came after it.
+     * Starts with the store's current content. {@link ChangeFeed#snapshot} provides the existing
+     * data, and the feed returns all later writes.
      */
     static FeedStart snapshot() {
         return new WithSnapshot();
     }
 
-    /** Returns the oldest change that the log still has. */
+    /** Starts at the oldest change that is still in the log. */
     static FeedStart oldest() {
         return new Oldest();
     }
 
     /**
-     * Returns the place after a sequence number: that of a {@link ChangeBatch}, of a {@link
-     * Snapshot} or of a {@link Checkpoint}. The number is of this store alone: one that was
-     * restored or repaired may have given it to something else. A {@link FeedPosition} detects
-     * that.
+     * Starts after a sequence number, such as that of a {@link ChangeBatch}, a {@link Snapshot} or
+     * a {@link Checkpoint}. The number is meaningful only in its own store: a restored or repaired
+     * store may have reused it for another operation. A {@link FeedPosition} detects that.
+     *
+     * @throws IllegalArgumentException if the sequence number is negative
      */
     static FeedStart after(long sequence) {
         return new After(sequence);

@@ -7,14 +7,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The earlier names of a renamed record component, under which {@link Codec#ofNamedRecord} also
- * reads it. It is always written under its present name.
+ * Declares the earlier names of a renamed record component. {@link Codec#ofNamedRecord} also reads
+ * the component under these names, but always writes its current name.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface FormerNames {
 
-    /** Returns the names, as they may occur in stored values. */
+    /** Returns the earlier names that may occur in stored values. */
     String[] value();
 }

@@ -14,46 +14,47 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * A codec whose bytes have the order of the values, so that a scan returns them in this order. Each
- * value has exactly one form, and {@link #decode} refuses all others.
+ * An order-preserving codec: encoded keys sort like the keys themselves, so scans return them in
+ * that order. Each key has exactly one encoding, and {@link #decode} rejects all others. The
+ * built-in codecs are immutable and thread-safe.
  *
- * <p>{@link #map} makes the codec of another type. Days, for example, sort like their numbers:
+ * <p>{@link #map} derives a codec for another type. Dates, for example, sort like their epoch days:
  *
  * <pre>{@code
  * KeyCodec<LocalDate> days = KeyCodec.ofLong().map(LocalDate::ofEpochDay, LocalDate::toEpochDay);
  * KeyCodec<LocalDate> newestFirst = days.reversed();
  * }</pre>
  *
- * <p>Keys of several parts are {@linkplain #ofRecord records} or {@linkplain #ofTuple lists}.
+ * <p>For composite keys, use {@linkplain #ofRecord records} or {@linkplain #ofTuple lists}.
  *
- * @param <T> the type of the keys, none of which is null
+ * @param <T> the key type; null keys are not permitted
  */
 public interface KeyCodec<T> extends Codec<T> {
 
     /**
-     * Returns how many bytes every key has, or 0 if they differ. In a key of several parts, a part
-     * with a fixed length needs no mark where it ends.
+     * Returns the length of every encoded key in bytes, or 0 if the length varies. In a composite
+     * key, a fixed-length part needs no terminator.
      */
     default int fixedBytes() {
         return 0;
     }
 
-    /** Returns the order of the keys in a store: that of their bytes. */
+    /** Returns a comparator that orders keys as a store does: by their encoded bytes. */
     default Comparator<T> comparator() {
         return (one, other) -> Arrays.compareUnsigned(encode(one), encode(other));
     }
 
-    /** Returns the codec for the opposite order. Its bytes are different ones. */
+    /** Returns a codec for the reverse order. It uses a different encoding. */
     default KeyCodec<T> reversed() {
         return new ReversedCodec<>(this);
     }
 
     /**
-     * Returns the codec of another type, whose values are stored as values of this one and have
-     * their order. What the functions throw, the codec throws.
+     * Returns a codec for another type, whose keys are converted to this codec's type and sort
+     * accordingly. Exceptions of the functions propagate to the caller.
      *
-     * @param decode makes a value of the other type
-     * @param encode the opposite of {@code decode}
+     * @param decode converts a key of this codec's type to the other type
+     * @param encode the inverse of {@code decode}
      */
     default <U> KeyCodec<U> map(
             Function<? super T, ? extends U> decode, Function<? super U, ? extends T> encode) {
@@ -61,71 +62,77 @@ public interface KeyCodec<T> extends Codec<T> {
     }
 
     /**
-     * Returns the codec of text as UTF-8. The order is that of the code points, which differs from
-     * {@link String#compareTo} where characters above U+FFFF meet those from U+E000 on. A surrogate
-     * without its other half is refused.
+     * Returns the UTF-8 codec for strings. It sorts by code point, which differs from {@link
+     * String#compareTo} when characters above U+FFFF are compared with those from U+E000 to U+FFFF.
+     * It rejects unpaired surrogates.
      */
     static KeyCodec<String> ofString() {
         return Scalars.STRING;
     }
 
-    /** Returns the codec of bytes, in the order of a store. It does not copy the array. */
+    /**
+     * Returns the identity codec for byte arrays, which sort as in a store. It does not copy the
+     * array.
+     */
     static KeyCodec<byte[]> ofBytes() {
         return Scalars.BYTES;
     }
 
-    /** Returns the codec of a number, negative ones first. */
+    /** Returns the codec for {@code int} keys, in signed numeric order. */
     static KeyCodec<Integer> ofInt() {
         return Scalars.INT;
     }
 
-    /** Returns the codec of a number, negative ones first. */
+    /** Returns the codec for {@code long} keys, in signed numeric order. */
     static KeyCodec<Long> ofLong() {
         return Scalars.LONG;
     }
 
     /**
-     * Returns the codec of a floating-point number, in the order of {@link Double#compare}: -0.0 is
-     * less than 0.0, and NaN is the greatest. All NaN are the same.
+     * Returns the codec for {@code double} keys, in the order of {@link Double#compare}: -0.0 sorts
+     * before 0.0, and NaN sorts last. All NaN values are the same key.
      */
     static KeyCodec<Double> ofDouble() {
         return Scalars.DOUBLE;
     }
 
-    /** Returns the codec of a truth value, false first. */
+    /** Returns the codec for {@code boolean} keys, with false before true. */
     static KeyCodec<Boolean> ofBoolean() {
         return Scalars.BOOLEAN;
     }
 
-    /** Returns the codec of a moment, to the nanosecond and over the whole range of its type. */
+    /**
+     * Returns the codec for instants, with nanosecond precision over the full range of {@link
+     * Instant}.
+     */
     static KeyCodec<Instant> ofInstant() {
         return Scalars.INSTANT;
     }
 
     /**
-     * Returns the codec of a UUID. The order is that of its hexadecimal text, as in databases and
-     * as UUIDs of version 7 need it. {@link UUID#compareTo} has another one.
+     * Returns the codec for UUIDs. They sort like their hexadecimal text, as in databases and as
+     * version 7 UUIDs require. This differs from {@link UUID#compareTo}.
      */
     static KeyCodec<UUID> ofUuid() {
         return Scalars.UUIDS;
     }
 
-    /** Returns the codec of a whole number of any size. */
+    /** Returns the codec for integers of any size, in numeric order. */
     static KeyCodec<BigInteger> ofBigInteger() {
         return Scalars.BIG_INTEGER;
     }
 
     /**
-     * Returns the codec of an enum by the names of its constants, in the order of these names.
-     * Constants can be added and moved without a change to what is stored, but not renamed.
+     * Returns a codec that stores and sorts enum constants by name. Constants can be added and
+     * reordered without affecting stored keys, but not renamed.
      */
     static <E extends Enum<E>> KeyCodec<E> ofEnum(Class<E> type) {
         return Scalars.ofEnum(type);
     }
 
     /**
-     * Returns the codec of a list with a fixed number of parts. The first part decides the order,
-     * then the second, and so on.
+     * Returns a codec for composite keys that are lists with a fixed number of parts. Keys sort by
+     * the first part, then by the second, and so on.
      *
      * @param parts the codecs of the parts, at least one
      */
@@ -134,8 +141,8 @@ public interface KeyCodec<T> extends Codec<T> {
     }
 
     /**
-     * Returns the codec of a record as a key. The first component decides the order, then the
-     * second, and so on. No component may be null. Components cannot be added later.
+     * Returns a codec for composite keys that are records. Keys sort by the first component, then
+     * by the second, and so on. Components must not be null, and cannot be added later.
      *
      * <pre>{@code
      * record Visit(String user, Instant at) {}
@@ -153,11 +160,12 @@ public interface KeyCodec<T> extends Codec<T> {
      * }
      * }</pre>
      *
-     * @param lookup {@link MethodHandles#lookup()}, called in a class that can use the record
-     * @param parts the codecs of all components, in their order; or none, to have them chosen by
-     *     type from those of this interface
-     * @throws IllegalArgumentException if there is no codec for a component, if their number is
-     *     wrong, or if the lookup cannot use the record
+     * @param lookup the result of {@link MethodHandles#lookup()} in a class that can access the
+     *     record
+     * @param parts the codecs of all components in declaration order, or none to select built-in
+     *     codecs by type
+     * @throws IllegalArgumentException if a component has no codec, if the number of codecs is
+     *     wrong, or if the lookup cannot access the record
      */
     static <T extends Record> TupleCodec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, KeyCodec<?>... parts) {

@@ -7,22 +7,22 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * How long the operations on an open store took, and for what its writers had to wait, since it was
- * opened.
+ * The latency histograms and write stalls of a store since it was opened. This record and its
+ * nested records are immutable and thread-safe.
  *
- * <p>Gets, buffered writes and scans are sampled: of each thread the first 64, and then one in 128,
- * at random. Each sample counts for those that were left out, so counts and sums are estimates,
- * with an error of some hundred operations. A single slow one may be missed. Commits and the waits
- * of writers are all measured.
+ * <p>Gets, buffered writes and scans are sampled: each thread's first 64, and then one in 128 at
+ * random. Each sample is weighted by the operations that were skipped, so counts and sums are
+ * estimates, with an error of a few hundred operations. A single slow operation may be missed.
+ * Commits and write stalls are always measured.
  *
- * @param get a read of one key, also by operations such as {@code compareAndSet}; of several keys
- *     at once, the mean for each
- * @param put a buffered write: a put, a deletion or a batch
- * @param scan opening a cursor, and its first step
- * @param step any later step of a cursor. One in 256 of each cursor is measured, so short scans
- *     have none
- * @param commit a synced write, or the commit of a transaction
- * @param stalls the waits of writers, for each {@link Cause} in their order
+ * @param get point reads, including those of operations such as {@code compareAndSet}; a multi-key
+ *     read records its mean time for each key
+ * @param put buffered writes: puts, deletes and batches
+ * @param scan opening a cursor, including its first step
+ * @param step later cursor steps. One in 256 steps of each cursor is measured, so short scans
+ *     contribute none
+ * @param commit synced writes and transaction commits
+ * @param stalls the write stalls for each {@link Cause}, in declaration order
  */
 public record Latencies(
         Latency get, Latency put, Latency scan, Latency step, Latency commit, List<Stalls> stalls) {
@@ -31,7 +31,7 @@ public record Latencies(
         stalls = List.copyOf(stalls);
     }
 
-    /** Returns how writers waited for one cause. */
+    /** Returns the write stalls with the given cause. */
     public Stalls stalls(Cause cause) {
         return stalls.stream()
                 .filter(stall -> stall.cause() == cause)
@@ -40,13 +40,12 @@ public record Latencies(
     }
 
     /**
-     * How long operations of one kind took.
+     * The latency histogram of one kind of operation.
      *
-     * @param count how many there were
-     * @param totalNanos how long all of them took together, in nanoseconds
-     * @param maxNanos the longest that was measured, in nanoseconds
-     * @param bands how many took how long, the shortest times first. Bands without an operation are
-     *     left out
+     * @param count the number of operations
+     * @param totalNanos their total duration, in nanoseconds
+     * @param maxNanos the longest measured duration, in nanoseconds
+     * @param bands the non-empty histogram bands, in ascending order of duration
      */
     public record Latency(long count, long totalNanos, long maxNanos, List<Band> bands) {
 
@@ -55,10 +54,11 @@ public record Latencies(
         }
 
         /**
-         * Returns in which time so many percent of the operations were done, in nanoseconds, or 0
-         * if there were none. At most 7 % too long.
+         * Returns a latency percentile in nanoseconds, or 0 if there were no operations. The result
+         * is at most 7 % too high.
          *
-         * @param percent from 0 to 100, as in 99.9
+         * @param percent from 0 to 100, for example 99.9
+         * @throws IllegalArgumentException if {@code percent} is out of range
          */
         public long percentile(double percent) {
             if (!(percent >= 0 && percent <= 100)) {
@@ -77,10 +77,11 @@ public record Latencies(
         }
 
         /**
-         * Returns what came after an earlier moment, for figures of the last minute, say. The
-         * longest time is then as exact as a percentile.
+         * Returns the difference from an earlier histogram, for example to report on the last
+         * minute. The maximum of the result is only as precise as a percentile.
          *
-         * @param earlier of the same operations of the same open store
+         * @param earlier an earlier histogram for the same kind of operation and the same open
+         *     store
          */
         public Latency since(Latency earlier) {
             Map<Long, Long> before = new HashMap<>();
@@ -99,7 +100,7 @@ public record Latencies(
                     since);
         }
 
-        /** Returns the main figures in words, for people. */
+        /** Returns a human-readable summary. */
         @Override
         public String toString() {
             if (count == 0) {
@@ -116,47 +117,50 @@ public record Latencies(
     }
 
     /**
-     * Operations that took about as long.
+     * One band (bin) of a latency histogram.
      *
-     * @param nanosMax how long at most, in nanoseconds; more than in the band before
-     * @param count how many there were
+     * @param nanosMax the inclusive upper bound in nanoseconds, greater than that of the previous
+     *     band
+     * @param count the number of operations in the band
      */
     public record Band(long nanosMax, long count) {}
 
     /**
-     * The waits of writers for one cause.
+     * The write stalls with one cause.
      *
-     * @param count how often a writer waited
-     * @param totalNanos how long all of them waited together, in nanoseconds
+     * @param count the number of times that a writer waited
+     * @param totalNanos the total waiting time of all writers, in nanoseconds
      * @param maxNanos the longest wait, in nanoseconds
      */
     public record Stalls(Cause cause, long count, long totalNanos, long maxNanos) {}
 
-    /** What a writer waits for. Later releases may have more. */
+    /** The cause of a write stall. Later releases may add constants. */
     public enum Cause {
 
-        /** The next segment of the log, which is still being made. */
+        /** The next log segment is not ready yet. */
         SEGMENT,
 
-        /** Memory: the {@link Options.Builder#memoryBudget} is used up, and a flush is due. */
+        /** The {@link Options.Builder#memoryBudget} is exhausted until a flush frees memory. */
         MEMORY,
 
-        /** Space on the device, which flushes and merges may give back. */
+        /** The disk is low on space, which flushes and compactions may reclaim. */
         SPACE,
 
-        /** Flushes and merges that have fallen behind: writers are slowed, a little each time. */
+        /**
+         * Flushes and compactions have fallen behind, so writers are throttled with short delays.
+         */
         BACKLOG,
 
         /**
-         * Another writer: mostly synced writes on their way to the device, or somebody who waits
-         * for a segment himself.
+         * Another writer holds the write lock, usually for the fsync of synced writes or while it
+         * waits for a segment.
          */
         LOCK,
 
-        /** A transaction, or a poll of a map, that was overtaken repeatedly and goes first now. */
+        /** A starved transaction, or a starved poll of a map, has been given priority. */
         PRECEDENCE,
 
-        /** A bulk load that becomes part of the store. */
+        /** A bulk load is being installed in the store. */
         LOAD
     }
 }

@@ -4,37 +4,38 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the entries of a {@linkplain Bucket#load bulk load}.
+ * Receives the entries of a {@linkplain Bucket#load bulk load}.
  *
- * <p>Thread-safe, although one thread that puts keys in order is fastest. The source must wait for
- * its threads: once it has returned, {@code put} throws {@link IllegalStateException}.
+ * <p>A load is thread-safe, but a single thread that puts keys in sorted order is fastest. The
+ * source must wait for any threads that it uses: once it has returned, {@code put} throws {@link
+ * IllegalStateException}.
  *
- * <p>A put with an invalid argument adds nothing. Any other failure of a put fails the whole load,
- * even if the source catches it.
+ * <p>A put with an invalid argument adds nothing. Any other failure of a put fails the entire load,
+ * even if the source catches the exception.
  */
 public interface Load {
 
     /**
-     * Where the entries come from.
+     * The callback that supplies the entries of a bulk load.
      *
-     * @param <X> type of the checked exceptions that it throws, if any
+     * @param <X> the type of checked exception that it throws, if any
      */
     @FunctionalInterface
     interface Source<X extends Exception> {
 
         /**
-         * Puts all entries. It is called once.
+         * Puts all entries. Called once.
          *
-         * @throws X to give up: nothing is stored, and the caller gets the exception as it is
+         * @throws X to abort the load; nothing is stored, and the exception propagates unchanged
          */
         void putAll(Load load) throws X;
     }
 
-    /** Adds an entry. Of several with the same key, the last one counts. */
+    /** Adds an entry. If a key is put more than once, the last put wins. */
     void put(byte[] key, byte[] value);
 
     /**
-     * Adds an entry that can be read until a moment.
+     * Adds an entry that expires at an instant.
      *
      * @param expiry rounded up to milliseconds; null for an entry that does not expire
      */

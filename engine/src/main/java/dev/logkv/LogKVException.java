@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault of the device, of the stored bytes, or of the store's state. Bad arguments are not one.
+ * The base class of a store's failures: I/O errors, corruption, and states that prevent an
+ * operation. Invalid arguments cause an {@link IllegalArgumentException} instead.
  */
 public abstract sealed class LogKVException extends RuntimeException {
 
@@ -16,8 +17,8 @@ public abstract sealed class LogKVException extends RuntimeException {
     }
 
     /**
-     * Returns the message of a cause. The name of its class is left out, because it tells users
-     * nothing. It is kept for defects, and for causes without a message.
+     * Returns the text that describes a cause in a message. The class name means nothing to users,
+     * so it is included only for bugs and for causes without a message.
      */
     static String words(Throwable cause) {
         String message = cause.getMessage();
@@ -27,11 +28,11 @@ public abstract sealed class LogKVException extends RuntimeException {
     }
 
     /**
-     * Stored bytes are not what was written, or a file is missing. The store neither guesses nor
-     * repairs, and the file stays as it is.
+     * Thrown when stored data is corrupt or a file is missing. The store does not guess or repair
+     * automatically, and leaves the file unchanged.
      *
-     * <p>{@code logkv dump} prints the file, {@link LogKV#verify} finds all damage in the store,
-     * and {@link LogKV#repair} copies everything that is undamaged into a new store.
+     * <p>{@code logkv dump} prints the file, {@link LogKV#verify} finds all corruption in the
+     * store, and {@link LogKV#repair} copies all intact data into a new store.
      */
     public static final class Corruption extends LogKVException {
 
@@ -42,9 +43,11 @@ public abstract sealed class LogKVException extends RuntimeException {
         private final String problem;
 
         /**
-         * @param file name of the damaged or missing file
-         * @param offset where the damage begins, in bytes from the start of the file
-         * @param problem what was expected there and what was found
+         * Creates the exception.
+         *
+         * @param file the name of the corrupt or missing file
+         * @param offset the byte offset at which the corruption starts
+         * @param problem what was expected at that offset and what was found
          */
         public Corruption(String file, long offset, String problem) {
             super(file + " is damaged at offset " + offset + ": " + problem, null);
@@ -53,39 +56,44 @@ public abstract sealed class LogKVException extends RuntimeException {
             this.problem = problem;
         }
 
-        /** Returns the name of the damaged or missing file. */
+        /** Returns the name of the corrupt or missing file. */
         public String file() {
             return file;
         }
 
-        /** Returns where the damage begins, in bytes from the start of the file. */
+        /** Returns the byte offset in the file at which the corruption starts. */
         public long offset() {
             return offset;
         }
 
-        /** Returns what was expected there and what was found. */
+        /** Returns what was expected at the offset and what was found. */
         public String problem() {
             return problem;
         }
     }
 
-    /** The store is already open, in this process or in another one. */
+    /**
+     * Thrown when a store, a feed name or a backup repository is already in use, in this process or
+     * another.
+     */
     public static final class Locked extends LogKVException {
 
         private static final long serialVersionUID = 1L;
 
         /**
-         * @param directory directory of the store
-         * @param holder who has it open, in words
+         * Creates the exception for a store that is already open.
+         *
+         * @param directory the store's directory
+         * @param holder a human-readable description of the lock holder
          */
         public Locked(Path directory, String holder) {
             super("the store in " + directory + " is already open: " + holder, null);
         }
 
         /**
-         * For a directory that has something else than a store.
+         * Creates the exception for a locked resource other than a store.
          *
-         * @param cause says who has it
+         * @param cause describes the lock holder
          */
         public Locked(String message, Locked cause) {
             super(message, cause);
@@ -93,9 +101,10 @@ public abstract sealed class LogKVException extends RuntimeException {
     }
 
     /**
-     * The store takes no more writes because of an earlier fault, which {@link #getCause} returns
-     * if it is known. Reads still work. To write again, close the store, fix the cause and open the
-     * store again.
+     * Thrown by a write to a read-only store. Either the store was opened with {@link
+     * LogKV#openReadOnly(Path)}, or an earlier failure has made it read-only; {@link #getCause}
+     * returns that failure if it is known. Reads still work. To write again after a failure, close
+     * the store, fix the cause and reopen it.
      */
     public static final class ReadOnly extends LogKVException {
 
@@ -110,20 +119,20 @@ public abstract sealed class LogKVException extends RuntimeException {
                     cause);
         }
 
-        /** Says that a store was opened to be read only. */
+        /** Creates the exception for a store that was opened read-only. */
         public ReadOnly() {
             super("the store was opened with openReadOnly; to write to it, use open", null);
         }
     }
 
     /**
-     * The device has too little free space, and flushes and merges could not free enough. A write
-     * that throws this was not written.
+     * Thrown when the disk has too little free space, and flushes and compactions could not reclaim
+     * enough. A write that throws this has written nothing.
      *
-     * <p>Deletions are still possible, and they free space. Other writes are possible again as soon
-     * as there is enough. If other files have taken the last space of the device, a single key may
-     * be refused as well. {@link Bucket#deleteRange} needs less: about as much as the log had
-     * before its last flush.
+     * <p>Deletions still work, and they free space. Other writes succeed again as soon as there is
+     * enough. If other files have taken the last free space, even the deletion of a single key may
+     * be rejected. {@link Bucket#deleteRange} needs less space: about the size of the log before
+     * its last flush.
      */
     public static final class OutOfSpace extends LogKVException {
 
@@ -135,9 +144,9 @@ public abstract sealed class LogKVException extends RuntimeException {
     }
 
     /**
-     * Somebody has changed what a {@link Transaction} has read, so it was not written. Run it again
-     * from its beginning: what it reads is different now. {@link LogKV#transact} does so by itself,
-     * and throws this only if others were faster every time.
+     * Thrown when another write has changed data that a {@link Transaction} read. The transaction
+     * has written nothing. Run it again from the start, so that it reads the new data. {@link
+     * LogKV#transact} retries automatically, and throws this only if every attempt conflicted.
      */
     public static final class Conflict extends LogKVException {
 
@@ -149,8 +158,8 @@ public abstract sealed class LogKVException extends RuntimeException {
     }
 
     /**
-     * A newer release wrote one of the files. Nothing was changed. Open the store with that release
-     * or a newer one.
+     * Thrown when a newer release wrote one of the files. Nothing was changed. Open the store with
+     * that release or a newer one.
      */
     public static final class UnsupportedFormat extends LogKVException {
 
@@ -168,7 +177,10 @@ public abstract sealed class LogKVException extends RuntimeException {
         }
     }
 
-    /** The operating system failed to read, write or sync. */
+    /**
+     * Thrown when a read, write or fsync fails in the operating system, or when a write stall
+     * exceeds the {@linkplain Options.Builder#stallTimeout stall timeout}.
+     */
     public static final class Io extends LogKVException {
 
         private static final long serialVersionUID = 1L;

@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The settings of an open store. Immutable; made by {@link #builder()}. The defaults suit most
- * programs. Options are not stored, so each open may use different ones.
+ * The settings of an open store, created with {@link #builder()}. Immutable and thread-safe. The
+ * defaults suit most programs. Options are not persisted, so they can change between opens.
  *
  * @param durability see {@link Builder#durability}
  * @param syncInterval see {@link Builder#syncInterval}
@@ -55,22 +55,22 @@ public record Options(
     /** The smallest {@code valueSeparationBytes} other than 0. */
     public static final int VALUE_SEPARATION_BYTES_MIN = 512;
 
-    /** The largest default of {@code freeSpaceFloor}, in bytes. On small devices it is less. */
+    /** The upper limit of the default {@code freeSpaceFloor}, in bytes. */
     private static final long FLOOR_BYTES_MAX = 96 << 20;
 
-    /** The default of {@code freeSpaceFloor} is the size of the device divided by this. */
+    /** The default {@code freeSpaceFloor} is the disk size divided by this. */
     private static final int FLOOR_PART_OF_DEVICE = 32;
 
-    /** In place of a {@code freeSpaceFloor}: use the default. */
+    /** Marks {@code freeSpaceFloor} as unset, which selects the default. */
     private static final long FLOOR_UNSET = Long.MIN_VALUE;
 
     private static final Options DEFAULTS = builder().build();
 
     /**
-     * Checks every value.
+     * Validates the options.
      *
-     * @throws IllegalArgumentException if a value is out of its range; the message names the value
-     *     and the range
+     * @throws IllegalArgumentException if a value is out of range; the message names the value and
+     *     the range
      */
     public Options {
         Objects.requireNonNull(durability, "durability");
@@ -139,7 +139,7 @@ public record Options(
         }
     }
 
-    /** As above, with {@link Resources#shared}. */
+    /** Creates options that use {@link Resources#shared}. */
     public Options(
             Durability durability,
             Duration syncInterval,
@@ -166,8 +166,8 @@ public record Options(
     }
 
     /**
-     * Returns how much space on the device the log leaves free, in bytes. If it was not set, this
-     * is the default for large devices.
+     * Returns the disk space that the log leaves free, in bytes. If it was not set, returns the
+     * default for a large disk.
      */
     @Override
     public long freeSpaceFloor() {
@@ -175,10 +175,10 @@ public record Options(
     }
 
     /**
-     * Returns how much space the log leaves free on a device of a given size, in bytes; see {@link
+     * Returns the space that the log leaves free on a disk of the given size, in bytes; see {@link
      * Builder#freeSpaceFloor}.
      *
-     * @param deviceBytes size of the device, in bytes
+     * @param deviceBytes the disk size, in bytes
      */
     public long freeSpaceFloor(long deviceBytes) {
         return freeSpaceFloor == FLOOR_UNSET
@@ -186,12 +186,12 @@ public record Options(
                 : freeSpaceFloor;
     }
 
-    /** Returns the options that {@link LogKV#open(java.nio.file.Path)} uses. */
+    /** Returns the default options, which {@link LogKV#open(java.nio.file.Path)} uses. */
     public static Options defaults() {
         return DEFAULTS;
     }
 
-    /** Returns all settings, with the free-space floor as "default" where it follows the device. */
+    /** Returns all settings as text. An unset free-space floor appears as "default". */
     @Override
     public String toString() {
         String floor = freeSpaceFloor == FLOOR_UNSET ? "default" : Long.toString(freeSpaceFloor);
@@ -225,7 +225,7 @@ public record Options(
         return new Builder();
     }
 
-    /** Collects options. Each method that sets one returns this builder. */
+    /** A builder for {@link Options}. Each setter returns this builder. Not thread-safe. */
     public static final class Builder {
 
         private Durability durability = Durability.BUFFERED;
@@ -243,11 +243,11 @@ public record Options(
         private Builder() {}
 
         /**
-         * Sets the durability of writes that do not specify their own. Default {@link
+         * Sets the default durability, for writes that do not specify one. The default is {@link
          * Durability#BUFFERED}.
          *
-         * <p>Use {@link Durability#SYNC} if a power loss must not take the last second of writes.
-         * It costs one sync of the device for each group of writers that wait together.
+         * <p>Use {@link Durability#SYNC} if a power loss must not undo the last second of writes.
+         * It costs one fsync for each group of concurrent writers (group commit).
          */
         public Builder durability(Durability durability) {
             this.durability = durability;
@@ -255,12 +255,12 @@ public record Options(
         }
 
         /**
-         * Sets how long after a buffered write the next background sync starts at the latest.
-         * Default one second, at most {@link #SYNC_INTERVAL_MAX}. Zero switches the background sync
-         * off. While the log is kept for a feed or a backup, it is synced every second all the
-         * same.
+         * Sets the maximum delay from a buffered write to the start of the next background fsync.
+         * The default is one second, and the maximum is {@link #SYNC_INTERVAL_MAX}. Zero disables
+         * the background fsync. While a feed or a backup retains the log, it is synced every second
+         * regardless.
          *
-         * <p>A longer interval saves some disk traffic, but a power loss can take more writes.
+         * <p>A longer interval saves some disk I/O, but a power loss can undo more writes.
          */
         public Builder syncInterval(Duration syncInterval) {
             this.syncInterval = syncInterval;
@@ -268,12 +268,12 @@ public record Options(
         }
 
         /**
-         * Sets the size up to which segments of the log grow, in bytes: a multiple of {@link
-         * #SEGMENT_BYTES_MIN} up to {@link #SEGMENT_BYTES_MAX}. Default 64 MiB.
+         * Sets the size to which log segments grow, in bytes: a multiple of {@link
+         * #SEGMENT_BYTES_MIN}, up to {@link #SEGMENT_BYTES_MAX}. The default is 64 MiB.
          *
-         * <p>The first segment of a store has 256 KiB, and later ones become larger as they are
-         * filled. On a small device they stay smaller: at most 1/64 of the space that the store
-         * takes and the device has free. A record that does not fit gets a larger segment.
+         * <p>A store's first segment is 256 KiB, and later segments are larger as they fill up. On
+         * a small disk, a segment is limited to 1/64 of the store's size plus the free space. A
+         * record that does not fit gets a larger segment.
          */
         public Builder segmentBytes(long segmentBytes) {
             this.segmentBytes = segmentBytes;
@@ -281,18 +281,16 @@ public record Options(
         }
 
         /**
-         * Sets how much memory the memtables and the skip hints of scans may take, in bytes, not
-         * counting the page cache. At least 1 MiB, default 256 MiB.
+         * Sets the memory limit for memtables and the skip hints of scans, in bytes. It does not
+         * include the page cache. The default is 256 MiB, and the minimum is 1 MiB.
          *
-         * <p>A memtable takes 20 to 50 bytes for each operation and is freed after its flush. If
-         * flushes cannot keep up, writers wait when this limit is reached. The limit is for this
-         * store alone; {@link Resources#own} sets one for several stores together. A higher limit
-         * lets a longer burst of writes run at full speed. A much lower one makes all writes
-         * slower.
+         * <p>A memtable takes 20 to 50 bytes per operation, and is freed after its flush. If
+         * flushes cannot keep up, writers stall at this limit. A higher limit absorbs longer write
+         * bursts at full speed, and a much lower one slows all writes. The limit applies to this
+         * store alone; {@link Resources#own} sets a shared limit for several stores.
          *
-         * <p>Flushes and merges need memory in addition. One flush and one merge can run at the
-         * same time. Each takes 27 bytes for every key of the table that it is writing, and never
-         * more than {@link #tableBytes}.
+         * <p>Flushes and compactions need additional memory. One of each can run at a time. Each
+         * takes 27 bytes per key of the table that it is writing, and at most {@link #tableBytes}.
          */
         public Builder memoryBudget(long memoryBudget) {
             this.memoryBudget = memoryBudget;
@@ -300,11 +298,11 @@ public record Options(
         }
 
         /**
-         * Sets the size at which a sorted table is full, in bytes, from {@link #TABLE_BYTES_MIN} to
-         * {@link #TABLE_BYTES_MAX}. Default 64 MiB.
+         * Sets the target size of a table (SSTable), in bytes, from {@link #TABLE_BYTES_MIN} to
+         * {@link #TABLE_BYTES_MAX}. The default is 64 MiB.
          *
-         * <p>With smaller tables, merges free space in smaller steps, but there are more files. On
-         * a small device, tables are smaller than this.
+         * <p>With smaller tables, compaction reclaims space in smaller steps, but there are more
+         * files. On a small disk, tables are smaller than this size.
          */
         public Builder tableBytes(long tableBytes) {
             this.tableBytes = tableBytes;
@@ -312,17 +310,17 @@ public record Options(
         }
 
         /**
-         * Sets from which length on values are kept outside the sorted tables, in bytes: at least
-         * {@link Options#VALUE_SEPARATION_BYTES_MIN}, or 0 to keep all values in tables. Default 1
-         * KiB.
+         * Sets the threshold for key-value separation, in bytes: values of at least this length are
+         * stored in the value log instead of in tables. The default is 1 KiB, and the minimum is
+         * {@link Options#VALUE_SEPARATION_BYTES_MIN}. Zero keeps all values in tables.
          *
-         * <p>A long value usually stays in the segment where it was first written, and the table
-         * contains only a pointer to it. So merges do not copy it. They move it only when most of
-         * the data around it is dead.
+         * <p>A large value usually stays in the segment where it was first written, and the table
+         * stores only a value pointer, so compaction does not copy it. Compaction relocates it only
+         * when most of the surrounding data is garbage.
          *
-         * <p>Such a value needs one more access to read and is never compressed. After it was
-         * overwritten or deleted, its space is freed later than that of a short value. A change of
-         * this option affects existing values only when a merge moves them.
+         * <p>A separated value takes one more access to read, and is never compressed. Once it is
+         * overwritten or deleted, its space is reclaimed later than that of a small value. Changing
+         * this option affects existing values only when compaction moves them.
          */
         public Builder valueSeparationBytes(int valueSeparationBytes) {
             this.valueSeparationBytes = valueSeparationBytes;
@@ -330,11 +328,11 @@ public record Options(
         }
 
         /**
-         * Sets how the blocks of new tables are compressed. Default {@link Compression#NONE}.
-         * Existing tables can be read with any setting.
+         * Sets the block compression for new tables. The default is {@link Compression#NONE}.
+         * Existing tables can be read under any setting.
          *
-         * <p>Compression saves space, but costs processor time for each block that is read. Values
-         * that are kept outside the tables are not compressed; see {@link #valueSeparationBytes}.
+         * <p>Compression saves space, but costs CPU time for each block that is read. Values in the
+         * value log are not compressed; see {@link #valueSeparationBytes}.
          */
         public Builder compression(Compression compression) {
             this.compression = compression;
@@ -342,15 +340,14 @@ public record Options(
         }
 
         /**
-         * Sets how much space on the device the log leaves free, in bytes. The default is 1/32 of
-         * the device, and at most 96 MiB. The log always leaves at least what the next flush and
-         * merge need.
+         * Sets the disk space that the log leaves free, in bytes. The default is 1/32 of the disk
+         * size, at most 96 MiB. The log always leaves at least enough for the next flush and
+         * compaction.
          *
-         * <p>If the log needs more space than it may take, writers wait while flushes and merges
-         * free some, for at most {@link #stallTimeout}. If these cannot free any more, the write is
-         * refused with {@link LogKVException.OutOfSpace}. Deletions are still possible: they may go
-         * below this limit, and so may flushes and merges. Other writes are possible again as soon
-         * as there is space.
+         * <p>When the log reaches this floor, writers stall for up to {@link #stallTimeout} while
+         * flushes and compactions reclaim space. If they cannot reclaim any more, the write fails
+         * with {@link LogKVException.OutOfSpace}. Deletions, flushes and compactions may go below
+         * the floor, so they still work. Other writes succeed again as soon as space is available.
          */
         public Builder freeSpaceFloor(long freeSpaceFloor) {
             this.freeSpaceFloor = freeSpaceFloor;
@@ -358,14 +355,14 @@ public record Options(
         }
 
         /**
-         * Sets how long a write may wait when flushes cannot keep up and the {@link #memoryBudget}
-         * is used up. After that time it is refused with {@link LogKVException.Io}, and nothing was
-         * written. Default one minute, at most {@link #STALL_TIMEOUT_MAX}. With zero, a write is
-         * refused at once.
+         * Sets the maximum write stall: how long a write may wait when flushes cannot keep up and
+         * the {@link #memoryBudget} is exhausted. After that, the write fails with {@link
+         * LogKVException.Io} and has written nothing. The default is one minute, and the maximum is
+         * {@link #STALL_TIMEOUT_MAX}. With zero, such a write fails immediately.
          *
-         * <p>Only a device that hangs needs more than the default. Use a shorter time if your
-         * program should rather refuse work than wait. The same limit applies to a write that waits
-         * for space on a full device; see {@link #freeSpaceFloor}.
+         * <p>Only a hung disk needs more than the default. Use a shorter timeout to shed load
+         * instead of waiting. The same limit applies to a write that waits for space on a full
+         * disk; see {@link #freeSpaceFloor}.
          */
         public Builder stallTimeout(Duration stallTimeout) {
             this.stallTimeout = stallTimeout;
@@ -373,18 +370,16 @@ public record Options(
         }
 
         /**
-         * Sets a callback that receives the events of the background work. By default there is
-         * none. Faults are also logged, with or without a callback, by the {@link System.Logger}
-         * {@code dev.logkv}.
+         * Sets a callback for background events. By default there is none. Failures are also logged
+         * to the {@link System.Logger} {@code dev.logkv}, with or without a callback.
          *
-         * <p>The callback receives one event at a time, in their order, on a daemon thread that
-         * does nothing else. It may therefore wait, read, write and close the store, or end the
-         * JVM. Each call sees the effects of earlier calls. Whatever it throws is logged and
-         * ignored.
+         * <p>The callback receives events one at a time, in order, on a dedicated daemon thread. It
+         * may therefore block, read, write, close the store or exit the JVM. Each call sees the
+         * effects of earlier calls. Anything that it throws is logged and ignored.
          *
-         * <p>Opening and closing the store wait up to one second until the callback has received
-         * all events so far. If it needs longer, it receives the rest later. If 1,000 events are
-         * waiting, new ones are dropped, and this is logged.
+         * <p>Opening and closing the store wait up to one second for the callback to receive all
+         * pending events. A slower callback receives the rest later. While 1,000 events are queued,
+         * new ones are dropped, and the loss is logged.
          */
         public Builder eventListener(Consumer<? super Event> eventListener) {
             this.eventListener = eventListener;
@@ -392,11 +387,11 @@ public record Options(
         }
 
         /**
-         * Sets what this store shares with others. Default {@link Resources#shared}: the threads of
-         * all stores of the JVM.
+         * Sets the resources that this store shares with other stores. The default is {@link
+         * Resources#shared}, the JVM-wide background threads.
          *
-         * <p>Use {@link Resources#own} to limit the memory of several stores together, or to keep
-         * the background work of some apart from that of others.
+         * <p>Use {@link Resources#own} to give a group of stores one memory budget, or to isolate
+         * its background work from that of other stores.
          */
         public Builder resources(Resources resources) {
             this.resources = resources;
@@ -404,9 +399,9 @@ public record Options(
         }
 
         /**
-         * Returns the options that were set.
+         * Validates and returns the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range
+         * @throws IllegalArgumentException if a value is out of range
          */
         public Options build() {
             return new Options(

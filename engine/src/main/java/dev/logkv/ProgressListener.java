@@ -1,23 +1,24 @@
 package dev.logkv;
 
 /**
- * A callback that is told how far a long operation on a store has come. It is called several times
- * a second, on the thread that started the operation and waits for it.
+ * A callback that receives the progress of a long-running operation. It is called several times a
+ * second on the thread that started the operation, so it need not be thread-safe unless concurrent
+ * operations share it.
  *
- * <p>If it throws, the operation stops and throws the same to its caller. If the operation was
- * already complete, what the callback threw is ignored.
+ * <p>If it throws, the operation is aborted and the exception propagates to the caller. If the
+ * operation has already completed, the exception is ignored.
  */
 @FunctionalInterface
 public interface ProgressListener {
 
-    /** Does nothing. */
+    /** A listener that does nothing. */
     ProgressListener NONE = (done, total) -> {};
 
     /**
-     * Is called when more has been read.
+     * Called when the operation has read more data.
      *
-     * @param bytesDone how much has been read so far, in bytes
-     * @param bytesTotal how much there is to read in all, in bytes
+     * @param bytesDone the number of bytes read so far
+     * @param bytesTotal the total number of bytes to read
      */
     void progress(long bytesDone, long bytesTotal);
 }

@@ -5,14 +5,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of keys to scan, with a direction and a limit. Immutable; bounds are copied.
+ * A key range with a scan direction and a limit. Immutable and thread-safe; bounds are copied.
  *
- * <p>For example, {@code Range.prefix(p).reversed().limit(10)} stands for the last ten keys that
- * begin with {@code p}, the greatest first.
+ * <p>For example, {@code Range.prefix(p).reversed().limit(10)} selects the last ten keys that start
+ * with {@code p}, in descending order.
  *
- * <p>A bound is null if the range is open at that end. {@link #of} and {@link #to(byte[])} accept
- * such a bound from another range. So {@code Range.of(key, Range.prefix(p).to())} is correct for
- * every prefix, even for one that no greater key follows.
+ * <p>A null bound means that the range is unbounded at that end. {@link #of} and {@link
+ * #to(byte[])} accept null bounds, so {@code Range.of(key, Range.prefix(p).to())} is correct for
+ * every prefix, even one whose range has no upper bound.
  */
 public final class Range {
 
@@ -53,10 +53,11 @@ public final class Range {
     }
 
     /**
-     * Returns the range of all keys from {@code from} on, inclusive.
+     * Returns the range of all keys greater than or equal to {@code from}.
      *
-     * @param from the lower bound. It must not be null. A null may come from {@link #to()} of a
-     *     range that no key follows, and a range of all keys would then be wrong
+     * @param from the lower bound. Null is rejected because it may come from {@link #to()} of a
+     *     range without an upper bound. No key follows such a range, so the range of all keys would
+     *     be wrong
      * @throws NullPointerException if {@code from} is null
      */
     public static Range from(byte[] from) {
@@ -85,10 +86,10 @@ public final class Range {
     }
 
     /**
-     * Returns what is left of this range after a key, in its direction. So a scan goes on where
-     * another one has ended, for example for the next page. The limit stays the same.
+     * Returns the rest of this range after a key, exclusive, in the scan direction. Use it to
+     * resume a scan, for example for the next page. The limit is unchanged.
      *
-     * @param key for example the last one that was seen; it need not be in the store
+     * @param key usually the last key seen; it need not exist in the store
      */
     public Range after(byte[] key) {
         if (reversed) {
@@ -99,7 +100,7 @@ public final class Range {
         return isBefore ? this : new Range(next(key), to, false, limit);
     }
 
-    /** Returns the least key that is greater than another one. */
+    /** Returns the least key that is greater than the given key. */
     private static byte[] next(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
@@ -107,7 +108,7 @@ public final class Range {
     /**
      * Returns this range with a limit.
      *
-     * @param entries how many entries a scan visits at most; 0 or more
+     * @param entries the maximum number of entries that a scan visits; 0 or more
      * @throws IllegalArgumentException if the limit is negative
      */
     public Range limit(long entries) {
@@ -132,12 +133,15 @@ public final class Range {
         return reversed;
     }
 
-    /** Returns how many entries a scan visits at most, or {@link Long#MAX_VALUE} for no limit. */
+    /**
+     * Returns the maximum number of entries that a scan visits, or {@link Long#MAX_VALUE} for no
+     * limit.
+     */
     public long limit() {
         return limit;
     }
 
-    /** Returns whether a key lies within the bounds. */
+    /** Returns whether a key is within the bounds. */
     public boolean contains(byte[] key) {
         return (from == null || Arrays.compareUnsigned(key, from) >= 0)
                 && (to == null || Arrays.compareUnsigned(key, to) < 0);

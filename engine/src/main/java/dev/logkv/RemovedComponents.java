@@ -7,14 +7,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The components that a record no longer has. {@link Codec#ofNamedRecord} skips them in stored
- * values, and refuses any other component that it does not know.
+ * Declares the components that were removed from a record. {@link Codec#ofNamedRecord} skips them
+ * in stored values, and rejects any other unknown component.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface RemovedComponents {
 
-    /** Returns the names, as they may occur in stored values. */
+    /** Returns the names of the removed components that may occur in stored values. */
     String[] value();
 }

@@ -7,15 +7,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The result of a repair: the new store, and what was lost.
+ * The result of a {@linkplain LogKV#repair(Path, Path) repair}: the new store and the data that was
+ * lost. This record and its losses are immutable and thread-safe.
  *
- * @param store directory of the repaired store
- * @param original directory of the damaged files; after a repair in place, the one to which they
- *     were moved
- * @param operations how many operations the repaired store contains
- * @param losses what could not be read and is missing in the repaired store
- * @param doubts reasons why the repaired store may contain a value that is outdated, was deleted or
- *     differs from what was stored; empty if there are none
+ * @param store the directory of the repaired store
+ * @param original the directory of the corrupt files; after an in-place repair, the one that they
+ *     were moved to
+ * @param operations the number of operations in the repaired store
+ * @param losses the unreadable data that the repaired store lacks
+ * @param doubts the reasons why the repaired store may contain stale, deleted or altered values;
+ *     empty if there are none
  * @param notes other remarks
  */
 public record Repair(
@@ -32,20 +33,19 @@ public record Repair(
         notes = List.copyOf(notes);
     }
 
-    /** Returns whether nothing was lost and nothing is in doubt. */
+    /** Returns whether no operation was lost and there are no {@link #doubts}. */
     public boolean isComplete() {
         return doubts.isEmpty() && losses.stream().noneMatch(Loss::isFelt);
     }
 
     /**
-     * A part of the damaged store that could not be read. Older values of the same keys may appear
-     * in its place.
+     * An unreadable part of the corrupt store. Older values of the affected keys may reappear.
      *
-     * @param file name of the damaged or missing file
-     * @param offset where the damage begins, in bytes from the start of the file
-     * @param problem what was expected there and what was found
-     * @param operations how many operations are lost, if that is known
-     * @param keys the range of keys that they concern, in words, if that is known
+     * @param file the name of the corrupt or missing file
+     * @param offset the byte offset at which the corruption starts
+     * @param problem what was expected at that offset and what was found
+     * @param operations the number of lost operations, if known
+     * @param keys a human-readable description of the affected key range, if known
      */
     public record Loss(
             String file,
@@ -55,14 +55,14 @@ public record Repair(
             Optional<String> keys) {
 
         /**
-         * Returns whether operations are lost, or may be. If not, the damage concerns only bytes
-         * that are not needed.
+         * Returns whether operations were or may have been lost. If not, the corruption affects
+         * only bytes that are not needed.
          */
         public boolean isFelt() {
             return operations.isEmpty() || operations.getAsLong() > 0;
         }
 
-        /** Returns a description for people, on one line. */
+        /** Returns a one-line, human-readable description. */
         public String message() {
             String missing =
                     operations.isEmpty()

@@ -3,11 +3,12 @@ package dev.logkv;
 import dev.logkv.engine.store.StoreResources;
 
 /**
- * What several open stores of a JVM share: threads, and if wanted a memory budget. Stores that are
- * not written to need next to nothing of either, so a program can have hundreds open.
+ * The background threads, and optionally a memory budget, that several stores in a JVM share. An
+ * idle store needs almost none of either, so a program can keep hundreds of stores open.
  *
- * <p>Chosen by {@link Options.Builder#resources}. There is nothing to close: threads end when they
- * have had nothing to do for some seconds. Only this class makes instances.
+ * <p>Select them with {@link Options.Builder#resources}. Instances are thread-safe and need no
+ * closing: idle threads exit after a few seconds. Only instances from {@link #shared} and {@link
+ * #own} are accepted.
  */
 public interface Resources {
 
@@ -15,28 +16,27 @@ public interface Resources {
     long MEMORY_BUDGET_MIN = 1 << 20;
 
     /**
-     * Returns the threads that all stores of this JVM use unless their options say otherwise. Each
-     * store has a memory budget of its own, see {@link Options.Builder#memoryBudget}.
+     * Returns the JVM-wide threads that stores use by default. There is no shared memory budget:
+     * each store has its own {@link Options.Builder#memoryBudget}.
      */
     static Resources shared() {
         return StoreResources.SHARED;
     }
 
     /**
-     * Returns threads that only stores opened with this object use, and one memory budget for all
-     * of them.
+     * Returns a separate set of threads and one memory budget, shared by all stores that are opened
+     * with the result.
      *
-     * @param memoryBudget how much memory the memtables of all these stores may take together, in
-     *     bytes, at least {@link #MEMORY_BUDGET_MIN}. When it runs out, writers wait until
-     *     memtables are flushed. A single store may take no more than {@link
-     *     Options.Builder#memoryBudget} besides
-     * @throws IllegalArgumentException if it is less
+     * @param memoryBudget the total memory limit for the memtables of these stores, in bytes; at
+     *     least {@link #MEMORY_BUDGET_MIN}. When it is exhausted, writers stall until memtables are
+     *     flushed. Each store is also limited by its own {@link Options.Builder#memoryBudget}
+     * @throws IllegalArgumentException if the budget is below the minimum
      */
     static Resources own(long memoryBudget) {
         Options.checkMemoryBudget(memoryBudget);
         return StoreResources.own(memoryBudget);
     }
 
-    /** Returns the memory budget of all these stores together, in bytes. */
+    /** Returns the shared memory budget in bytes, or {@link Long#MAX_VALUE} for {@link #shared}. */
     long memoryBudget();
 }

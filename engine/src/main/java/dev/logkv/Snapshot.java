@@ -6,13 +6,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consistent view of all buckets at one moment. It shows every write that was acknowledged before
- * it was taken, and none that came later. Values still expire: each read uses the clock at the time
- * of that read.
+ * A consistent point-in-time view of all buckets, based on multi-version concurrency control
+ * (MVCC). It sees every write that completed before it was taken, and no later write. Values still
+ * expire: each read checks the current time.
  *
- * <p>Any number of threads may use a snapshot. It must be closed, because the store keeps every
- * version that an open snapshot can see. After {@link #close}, all other methods throw {@link
- * IllegalStateException}. Cursors that were opened from the snapshot remain valid.
+ * <p>A snapshot is thread-safe. It must be closed, because the store retains every version that an
+ * open snapshot can see. After {@link #close}, all other methods throw {@link
+ * IllegalStateException}, but cursors that were opened from the snapshot remain valid.
  */
 public interface Snapshot extends AutoCloseable {
 
@@ -41,7 +41,7 @@ public interface Snapshot extends AutoCloseable {
      */
     Cursor scan(Bucket bucket, Range range);
 
-    /** Releases the versions that this snapshot keeps. Closing twice does nothing. */
+    /** Releases the versions that this snapshot pins. Closing a closed snapshot has no effect. */
     @Override
     void close();
 }

@@ -4,36 +4,40 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Figures about an open store at one moment. Counters start at zero when the store is opened.
+ * The metrics of an open store at one point in time. Counters start at zero when the store is
+ * opened. The store does not modify a result after returning it, so threads can share it safely.
  *
- * @param sequence sequence number of the newest visible operation; every operation has its own
- * @param buckets how many named buckets exist
- * @param segments the segments of the log, the oldest first; the last one is being written
- * @param logBytes size of all records in the log, in bytes
- * @param diskBytes size of all segments and tables of the store, in bytes
- * @param freeBytes free space on the disk, in bytes; 0 if it cannot be determined, as when the
- *     directory is gone, {@link Long#MAX_VALUE} if the disk has no fixed size
- * @param entries how many operations the memtables contain, including those that were overwritten
- *     or deleted since
- * @param indexBytes memory that the memtables take, in bytes, not counting the page cache
- * @param memoryBudget the limit for {@code indexBytes}, see {@link Options#memoryBudget}
- * @param unsyncedBytes how much of the log a power loss could take now, in bytes
- * @param syncs how often the log was synced to the device
- * @param syncedWrites how many writes were acknowledged as durable; divided by {@code syncs}, this
- *     is about the mean number of writes that shared a sync
- * @param rollStallMicrosMax the longest time that a writer waited for the next segment, in
- *     microseconds
- * @param snapshots how many snapshots are open, and transactions of {@link LogKV#begin}
- * @param oldestSnapshotAgeMillis age of the oldest of them, in milliseconds; 0 if none is open
- * @param cursors how many cursors are open; the files that they read cannot be deleted
- * @param oldestCursorAgeMillis age of the oldest open cursor, in milliseconds; 0 if none is open
- * @param tree the sorted tables
+ * @param sequence the sequence number of the newest visible operation; each operation has its own
+ *     number
+ * @param buckets the number of named buckets
+ * @param segments the log segments, oldest first; the last one is the active segment
+ * @param logBytes the size of all records in the log, in bytes
+ * @param diskBytes the size of all segments and tables, including preallocated and obsolete ones,
+ *     in bytes
+ * @param freeBytes the free disk space, in bytes; 0 if it cannot be determined, as when the
+ *     directory is gone, or {@link Long#MAX_VALUE} if the disk has no fixed size
+ * @param entries the number of operations in the memtables, including those that were later
+ *     overwritten or deleted
+ * @param indexBytes the memory used by memtables, in bytes, excluding the page cache
+ * @param memoryBudget the limit for {@code indexBytes}; see {@link Options#memoryBudget}
+ * @param unsyncedBytes the amount of log that is not yet fsynced, which a power loss could undo, in
+ *     bytes
+ * @param syncs the number of fsyncs of the log
+ * @param syncedWrites the number of writes acknowledged as durable; divided by {@code syncs}, this
+ *     approximates the mean size of a group commit
+ * @param rollStallMicrosMax the longest wait of a writer for the next segment, in microseconds
+ * @param snapshots the number of open snapshots and open transactions from {@link LogKV#begin}
+ * @param oldestSnapshotAgeMillis the age of the oldest of them, in milliseconds; 0 if none is open
+ * @param cursors the number of open cursors, which pin the files that they read
+ * @param oldestCursorAgeMillis the age of the oldest open cursor, in milliseconds; 0 if none is
+ *     open
+ * @param tree the metrics of the LSM tree
  * @param tasks the background tasks
- * @param readOnlyReason why the store is read-only, in words; empty if it takes writes
+ * @param readOnlyReason a human-readable reason why the store is read-only; empty if it is writable
  * @param corruptFiles the tables and value segments in which a read or a compaction has found
- *     corruption; {@link LogKV#compact} searches all files for it
- * @param refusedWrites how many writes and bulk loads failed because the disk was full or after
- *     {@link Options#stallTimeout}; the store stays writable then
+ *     corruption; {@link LogKV#compact} checks all files
+ * @param refusedWrites the number of writes and bulk loads that failed because of a full disk or
+ *     the {@link Options#stallTimeout}; these failures leave the store writable
  */
 public record Stats(
         long sequence,
@@ -59,7 +63,7 @@ public record Stats(
         List<CorruptFile> corruptFiles,
         long refusedWrites) {
 
-    /** Makes the statistics of a store without corrupt files or refused writes. */
+    /** Creates metrics without corrupt files or refused writes. */
     public Stats(
             long sequence,
             int buckets,
@@ -108,59 +112,62 @@ public record Stats(
 
     /**
      * A table or value segment that does not match its checksums. The store stays writable. It
-     * replaces the file, keeping everything else in it, once all its ranges are deleted with {@link
-     * Bucket#deleteRange} or {@link LogKV#dropBucket} and no older snapshot is open.
+     * rewrites the file, keeping all other entries, once all its ranges have been deleted with
+     * {@link Bucket#deleteRange} or {@link LogKV#dropBucket} and no older snapshot is open.
      *
-     * @param file name of the file
-     * @param offset where the first corrupt part begins, in bytes from the start of the file
-     * @param problem what was expected there and what was found
-     * @param ranges the key ranges that have lost data and are not deleted yet. Those of a value
-     *     segment are found in the background, and only by a writable store
+     * @param file the file name
+     * @param offset the byte offset at which the first corrupt part starts
+     * @param problem what was expected at that offset and what was found
+     * @param ranges the key ranges that have lost data and are not deleted yet. For a value
+     *     segment, they are determined in the background, and only by a writable store
      */
     public record CorruptFile(
             String file, long offset, String problem, List<CorruptRange> ranges) {}
 
     /**
      * A key range in which reads may throw {@link LogKVException.Corruption}. It can also contain
-     * intact keys, which gets still return, and which deleting the range removes too.
+     * intact keys. Gets still return those, and deleting the range deletes them too.
      *
-     * @param bucket name of the bucket; empty for the default bucket
-     * @param range the keys
+     * @param bucket the bucket name; empty for the default bucket
+     * @param range the affected keys
      */
     public record CorruptRange(String bucket, Range range) {}
 
     /**
-     * One segment of the log and its memtable.
+     * The metrics of one log segment and its memtable.
      *
-     * @param file name of the file
-     * @param capacityBytes size of the file, in bytes
-     * @param usedBytes how much of the file is used, up to the end of the last record, in bytes
-     * @param entries how many operations the segment contains
-     * @param indexBytes memory that the memtable takes, in bytes
+     * @param file the file name
+     * @param capacityBytes the file size, in bytes
+     * @param usedBytes the used part of the file, up to the end of the last record, in bytes
+     * @param entries the number of operations in the segment
+     * @param indexBytes the memory used by the memtable, in bytes
      */
     public record SegmentStats(
             String file, long capacityBytes, long usedBytes, long entries, long indexBytes) {}
 
     /**
-     * The sorted tables, and the flushes and merges that write them.
+     * The metrics of the LSM tree: its tables, flushes, compactions and write stalls. In the names
+     * of the components, "merge" means compaction.
      *
-     * @param levels the levels that contain tables, from the newest to the oldest
-     * @param valueSegments the segments with large values that tables point to
-     * @param releasableBytes size of the files that the store no longer needs, in bytes; they are
-     *     deleted when nothing, such as an open cursor, reads them any more
-     * @param flushes how many memtables were flushed
-     * @param flushedBytes how much flushes wrote to tables and value segments, in bytes
-     * @param mergeSteps how often tables were merged, moved to another level or dropped
-     * @param mergeWrittenBytes how much merges wrote to tables and value segments, in bytes
-     * @param appendedBytes how much was appended to the log, in bytes
-     * @param debt how far flushes and merges have fallen behind: 0 in normal operation, below 1
-     *     when much is written for longer than a few seconds. The higher it is, the more writers
-     *     are slowed
-     * @param pausedMicros total time for which writers were slowed, in microseconds
-     * @param stoppedMicros total time for which writers were stopped, in microseconds. They are
-     *     stopped when the memory budget is used up, and on a full device until merges have freed
-     *     space
-     * @param stopMicrosMax the longest time for which a writer was stopped, in microseconds
+     * @param levels the non-empty levels, from newest to oldest
+     * @param valueSegments the value log: the segments with large values that tables point to
+     * @param releasableBytes the size of obsolete files, in bytes; they are deleted once no reader,
+     *     such as an open cursor, pins them
+     * @param flushes the number of memtables flushed
+     * @param flushedBytes the number of bytes that flushes wrote to tables and value segments
+     * @param mergeSteps the number of compaction steps, each of which rewrites, moves or drops
+     *     tables
+     * @param mergeWrittenBytes the number of bytes that compactions wrote to tables and value
+     *     segments
+     * @param appendedBytes the number of bytes appended to the log
+     * @param debt the flush and compaction backlog: 0 in normal operation, and below 1 under a
+     *     heavy write load that lasts more than a few seconds. The higher it is, the more writers
+     *     are throttled
+     * @param pausedMicros the total time for which writers were throttled, in microseconds
+     * @param stoppedMicros the total time for which writers were stalled, in microseconds. They
+     *     stall when the memory budget is exhausted, on a full disk until compaction has reclaimed
+     *     space, and while a bulk load is installed
+     * @param stopMicrosMax the longest of these stalls, in microseconds
      */
     public record TreeStats(
             List<LevelStats> levels,
@@ -181,14 +188,14 @@ public record Stats(
             return levels.stream().mapToLong(LevelStats::bytes).sum();
         }
 
-        /** Returns the size of all value segments, in bytes, including values that are dead. */
+        /** Returns the size of all value segments, in bytes, including dead values. */
         public long valueBytes() {
             return valueSegments.stream().mapToLong(ValueSegmentStats::bytes).sum();
         }
 
         /**
-         * Returns how many bytes the store wrote in all for each byte that was appended to the log.
-         * The log itself counts. Returns 0 if nothing has been appended.
+         * Returns the write amplification: the total bytes written by the log, flushes and
+         * compactions per log byte. Returns 0 if nothing has been appended to the log.
          */
         public double writeAmplification() {
             return appendedBytes == 0
@@ -198,18 +205,19 @@ public record Stats(
     }
 
     /**
-     * One level of tables.
+     * The metrics of one level of the LSM tree.
      *
-     * @param level number of the level; 0 contains the newest tables, from flushes
-     * @param bottom whether compactions end in this level, which consists of one run; only corrupt
-     *     tables, and the older tables that they overlap, are below it
-     * @param runs how many sorted runs the level has; a read may have to search each of them
-     * @param tables how many tables the runs consist of
-     * @param bytes size of the tables, in bytes
-     * @param liveBytes how much of that is still in use, in bytes; the rest has been merged into
+     * @param level the level number; level 0 has the newest tables, which flushes write
+     * @param bottom whether this is the bottom level, which is a single sorted run and the final
+     *     target of compaction. Only quarantined tables are below it: corrupt ones, and the older
+     *     ones that they overlap
+     * @param runs the number of sorted runs; a read may have to search each of them
+     * @param tables the number of tables in these runs
+     * @param bytes the size of the tables, in bytes
+     * @param liveBytes the part of that size that is still in use; the rest has been compacted into
      *     the level below
-     * @param entries how many operations are still in use
-     * @param tombstones how many operations in the tables are deletes
+     * @param entries the number of operations that are still in use
+     * @param tombstones the number of tombstones in the tables
      */
     public record LevelStats(
             int level,
@@ -222,26 +230,27 @@ public record Stats(
             long tombstones) {}
 
     /**
-     * A segment with large values. It is kept until no table points to a value in it.
+     * The metrics of one value segment: a file of the value log. It is retained until no table
+     * points to a value in it.
      *
-     * @param file name of the file. It ends with {@code .log} if the values are still where they
-     *     were first written, and with {@code .values} if a flush or a merge has moved them
-     * @param bytes size of the file, in bytes
-     * @param liveBytes size of the records that tables point to, in bytes, including their keys and
-     *     headers
-     * @param values how many values tables point to
+     * @param file the file name. It ends with {@code .log} if the values are still where they were
+     *     first written, and with {@code .values} if a flush or a compaction has moved them
+     * @param bytes the file size, in bytes
+     * @param liveBytes the size of the records that tables point to, in bytes, including their keys
+     *     and headers
+     * @param values the number of values that tables point to
      */
     public record ValueSegmentStats(String file, long bytes, long liveBytes, long values) {}
 
     /**
-     * One background task.
+     * The status of one background task.
      *
-     * @param name name of the task
-     * @param state {@code idle}, {@code running}, {@code backing off} (it failed and runs again
-     *     later) or {@code given up} (it failed too often and does not run again)
-     * @param runs how often it ran
-     * @param failures how often it failed
-     * @param lastFailure the last failure, in words; empty if there was none
+     * @param name the task name
+     * @param state {@code idle}, {@code running}, {@code backing off} (it failed and will be
+     *     retried) or {@code given up} (it failed too often and will not be retried)
+     * @param runs the number of runs
+     * @param failures the number of failed runs
+     * @param lastFailure a description of the last failure; empty if there was none
      */
     public record TaskStats(
             String name, String state, long runs, long failures, Optional<String> lastFailure) {}

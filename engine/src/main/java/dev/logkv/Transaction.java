@@ -9,47 +9,48 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes that take effect together, as if nobody else used the store meanwhile. All
- * transactions are serializable.
+ * A serializable transaction with optimistic concurrency control. Its reads and writes take effect
+ * atomically, as if no other thread used the store at the same time.
  *
- * <p>A transaction reads the store as it was when it began, with its own writes over that. Nobody
- * waits for it, and it locks nothing. When it commits, the store checks whether anybody has changed
- * what it has read, and throws {@link LogKVException.Conflict} if so: that concerns keys that it
- * asked for, absent ones too, and the ranges over which its cursors have moved, with all their
- * gaps. It is a conflict, too, if a value that it has read has expired since; then the next read
- * throws it already. A transaction that only writes never conflicts.
+ * <p>A transaction reads an MVCC snapshot from its start, overlaid with its own writes. It takes no
+ * locks and blocks no other thread. The commit validates its reads, and throws {@link
+ * LogKVException.Conflict} if another write has changed them. Validation covers every key that was
+ * read, including absent keys, and the ranges that its cursors have traversed, including the gaps
+ * between keys. It is also a conflict if a value expires after it was read; in that case, even the
+ * next read throws. A write-only transaction never conflicts.
  *
- * <p>{@link LogKV#transact} begins and commits a transaction, and runs it again after a conflict.
- * {@link LogKV#begin} leaves both to the caller. Such a transaction must be closed. Until then data
- * that is overwritten or deleted keeps its space on the device.
+ * <p>{@link LogKV#transact} begins and commits a transaction, and retries it after a conflict. With
+ * {@link LogKV#begin}, the caller does both, and must close the transaction. Until then, the disk
+ * space of overwritten or deleted data is not reclaimed.
  *
- * <p>Only reads through the transaction, its cursors and its {@linkplain #asMap maps} are checked.
- * The first time that the thread of a {@link Body} reads the store in another way, a warning that
- * names the call goes to the {@link System.Logger} {@code dev.logkv}. Reads of a {@link Snapshot}
- * taken before the body cause no warning.
+ * <p>Only reads through the transaction, its cursors and its {@linkplain #asMap maps} are
+ * validated. The first time that the thread of a {@link Body} reads the store in another way, a
+ * warning that names the call is logged to the {@link System.Logger} {@code dev.logkv}. Reads from
+ * a {@link Snapshot} that was taken before the body started cause no warning.
  *
  * <p>A transaction is thread-safe, but threads that share one are not isolated from each other, and
- * its cursors are not thread-safe. A write that races with the commit is either part of it or
- * throws {@link IllegalStateException}. Its writes have the limits of a {@link Batch}: they are in
- * memory until it commits. Cursors and values that were read without a copy end with it.
+ * its cursors are not thread-safe. A write that races with the commit is either included in it or
+ * throws {@link IllegalStateException}. Writes are buffered in memory until the commit, and have
+ * the limits of a {@link Batch}. Cursors and zero-copy values become invalid when the transaction
+ * ends.
  */
 public interface Transaction extends Batch, AutoCloseable {
 
     /**
-     * What a transaction does.
+     * The function that {@link LogKV#transact} runs in a transaction.
      *
-     * @param <T> type of the result
-     * @param <X> type of the checked exceptions that it throws, if any
+     * @param <T> the result type
+     * @param <X> the type of checked exception that it throws, if any
      */
     @FunctionalInterface
     interface Body<T extends @Nullable Object, X extends Exception> {
 
         /**
-         * Reads and writes through the transaction. May run several times, so it should change
-         * nothing else.
+         * Reads and writes through the transaction. It may run several times, so it should have no
+         * other side effects.
          *
-         * @return what {@link LogKV#transact} returns
-         * @throws X to give up: nothing is written, and the caller gets the exception as it is
+         * @return the value for {@link LogKV#transact} to return
+         * @throws X to roll back; nothing is written, and the exception propagates unchanged
          */
         T run(Transaction transaction) throws X;
     }
@@ -81,16 +82,16 @@ public interface Transaction extends Batch, AutoCloseable {
     Cursor scan(Range range);
 
     /**
-     * Returns a cursor over a range of a bucket. It shows the writes that this transaction has made
-     * before this call, and none that follow. The transaction has read only as far as the cursor
-     * has moved.
+     * Returns a cursor over a range of a bucket. It sees the writes that this transaction made
+     * before this call, but no later ones. Only the part of the range that the cursor traverses
+     * counts as read.
      */
     Cursor scan(Bucket bucket, Range range);
 
     /**
-     * Returns a bucket as a map like {@link Bucket#asMap(KeyCodec, Codec)} that reads and writes
-     * through this transaction. It throws {@link IllegalStateException} once the transaction has
-     * ended.
+     * Returns a map view of a bucket, like {@link Bucket#asMap(KeyCodec, Codec)}, that reads and
+     * writes through this transaction. The map throws {@link IllegalStateException} once the
+     * transaction has ended.
      *
      * <pre>{@code
      * db.transact(transaction -> {
@@ -100,11 +101,11 @@ public interface Transaction extends Batch, AutoCloseable {
      * });
      * }</pre>
      *
-     * <p>An iterator seeks each entry when it is asked for it, so it shows the transaction's writes
-     * up to then; {@link #scan(Bucket, Range)} is faster over long ranges. {@code put} and {@code
-     * remove} read the old value and {@code size()} reads the whole range, so they can conflict.
-     * While a function passed to {@code compute} or {@code merge} runs, other threads that use this
-     * transaction wait, so the function must not wait for them.
+     * <p>An iterator seeks each entry on demand, so it sees the transaction's writes up to that
+     * point. {@link #scan(Bucket, Range)} is faster over long ranges. {@code put} and {@code
+     * remove} read the old value, and {@code size()} reads the entire range, so they can cause
+     * conflicts. While a function passed to {@code compute} or {@code merge} runs, other threads
+     * that use this transaction block, so the function must not wait for them.
      */
     default <K, V> ConcurrentNavigableMap<K, V> asMap(
             Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
@@ -151,20 +152,21 @@ public interface Transaction extends Batch, AutoCloseable {
     Transaction deleteRange(Bucket bucket, Range range);
 
     /**
-     * Writes all operations of this transaction or none, with the store's durability, and ends it.
+     * Commits all writes atomically, with the store's default durability, and ends the transaction.
      *
-     * @throws LogKVException.Conflict if somebody has changed what was read; nothing was written
-     * @throws IllegalStateException if this is the body of {@link LogKV#transact}, which commits by
-     *     itself
+     * @throws LogKVException.Conflict if another write has changed data that this transaction read;
+     *     nothing was written
+     * @throws IllegalStateException if called from the body of {@link LogKV#transact}, which
+     *     commits automatically
      */
     void commit();
 
-    /** Does the same as {@link #commit()}, with the given durability. */
+    /** Commits like {@link #commit()}, with the given durability. */
     void commit(Durability durability);
 
     /**
-     * Ends the transaction. If it was not committed, nothing is written. The body of {@link
-     * LogKV#transact} can give up this way, without an exception.
+     * Ends the transaction, and rolls it back if it was not committed. The body of {@link
+     * LogKV#transact} can call this to roll back without throwing an exception.
      */
     @Override
     void close();

@@ -1,25 +1,26 @@
 package dev.logkv;
 
 /**
- * The codec of keys with several parts, which can be scanned by their first parts. It is made by
- * {@link KeyCodec#ofRecord} and {@link KeyCodec#ofTuple}.
+ * A codec for composite keys, which supports prefix scans over their leading parts. {@link
+ * KeyCodec#ofRecord} and {@link KeyCodec#ofTuple} create instances, which are thread-safe if the
+ * codecs of their parts are.
  *
- * @param <T> the type of the keys: a record, or a list
+ * @param <T> the key type: a record or a list
  */
 public interface TupleCodec<T> extends KeyCodec<T> {
 
     /**
-     * Returns the bytes with which exactly those keys begin that have these first parts. {@link
-     * Range#prefix} makes a range of them. A part counts as a whole: {@code prefix("a")} finds the
-     * key ("a", "b"), but not ("ab", "").
+     * Returns the byte prefix of exactly those keys that have the given leading parts. Pass it to
+     * {@link Range#prefix} to scan them. Parts must match completely: {@code prefix("a")} matches
+     * the key ("a", "b"), but not ("ab", "").
      *
-     * @param firstParts some parts from the first on, or all, or none
-     * @throws IllegalArgumentException if there are more than the keys have, or if one has another
-     *     type: a part for {@link KeyCodec#ofLong()} is {@code 5L}, not {@code 5}
+     * @param firstParts any number of leading parts, from none to all
+     * @throws IllegalArgumentException if there are more parts than a key has, or if a part has the
+     *     wrong type: a part for {@link KeyCodec#ofLong()} must be {@code 5L}, not {@code 5}
      */
     byte[] prefix(Object... firstParts);
 
-    /** Returns the codec for the opposite order, in which every part is reversed. */
+    /** Returns a codec for the reverse order, in which every part is reversed. */
     @Override
     TupleCodec<T> reversed();
 }

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The result of {@link LogKV#verify(java.nio.file.Path)}.
+ * The result of {@link LogKV#verify(java.nio.file.Path)}. This record and its nested records are
+ * immutable and thread-safe.
  *
- * @param files how many files were read
+ * @param files the number of files read
  * @param bytes their total size, in bytes
- * @param operations how many undamaged operations were found in the tables and in the log,
- *     including those in damaged files; range deletions in tables are not counted
- * @param problems all damage, in the order in which it was found; empty if there is none
- * @param notes remarks that are not about damage: an incomplete write at the end of the log, which
- *     the next open cuts off; files that the next open deletes; files that do not belong to the
- *     store
+ * @param operations the number of intact operations in the tables and the log, including those in
+ *     corrupt files; range tombstones in tables are not counted
+ * @param problems all corruption, in the order in which it was found; empty if there is none
+ * @param notes findings that are not corruption: a torn tail, which the next open truncates; files
+ *     that the next open deletes; and files that do not belong to the store
  */
 public record Verification(
         long files, long bytes, long operations, List<Problem> problems, List<Note> notes) {
@@ -25,19 +25,19 @@ public record Verification(
         notes = List.copyOf(notes);
     }
 
-    /** Returns whether nothing is damaged. */
+    /** Returns whether the store is free of corruption. */
     public boolean isSound() {
         return problems.isEmpty();
     }
 
     /**
-     * A damaged part of a file, or a missing file.
+     * A corrupt part of a file, or a missing file.
      *
-     * @param file name of the damaged or missing file
-     * @param offset where the damage begins, in bytes from the start of the file
-     * @param problem what was expected there and what was found
-     * @param operations how many operations cannot be read because of it, if that is known
-     * @param keys the range of keys that they concern, in words, if that is known
+     * @param file the name of the corrupt or missing file
+     * @param offset the byte offset at which the corruption starts
+     * @param problem what was expected at that offset and what was found
+     * @param operations the number of operations that are unreadable as a result, if known
+     * @param keys a human-readable description of the affected key range, if known
      */
     public record Problem(
             String file,
@@ -46,12 +46,12 @@ public record Verification(
             OptionalLong operations,
             Optional<String> keys) {
 
-        /** Makes a problem whose operations and keys are not known. */
+        /** Creates a problem whose affected operations and keys are unknown. */
         public Problem(String file, long offset, String problem) {
             this(file, offset, problem, OptionalLong.empty(), Optional.empty());
         }
 
-        /** Returns a description for people, on one line. */
+        /** Returns a one-line, human-readable description. */
         public String message() {
             String damage = file + " is damaged at offset " + offset + ": " + problem;
             return operations.orElse(0) == 0
@@ -66,14 +66,14 @@ public record Verification(
     }
 
     /**
-     * A remark about a file that is not about damage.
+     * A finding about a file that is not corruption.
      *
-     * @param file name of the file
-     * @param text the remark
+     * @param file the file name
+     * @param text a description of the finding
      */
     public record Note(String file, String text) {
 
-        /** Returns a description for people, on one line. */
+        /** Returns a one-line, human-readable description. */
         public String message() {
             return file + ": " + text;
         }

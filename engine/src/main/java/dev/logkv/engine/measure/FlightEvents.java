@@ -10,13 +10,14 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Threshold;
 
 /**
- * The events of the Flight Recorder. Their names are public: docs/operating.md has them. Only
- * {@link Recorder} leads here, so that LogKV runs without {@code jdk.jfr}.
+ * The JDK Flight Recorder (JFR) event types. Their names are public and listed in
+ * docs/operating.md. Only {@link Recorder} refers to this class, so that LogKV runs without the
+ * module {@code jdk.jfr}.
  */
 @SuppressWarnings("UnusedVariable") // the Flight Recorder reads the fields
 final class FlightEvents implements Recorder {
 
-    // Asked before another one is made, so that none is made for nothing.
+    // Probes for {@code isEnabled}, so that no event is allocated while its type is disabled.
     private static final Stall STALL = new Stall("", "");
     private static final Read READ = new Read("", "");
 

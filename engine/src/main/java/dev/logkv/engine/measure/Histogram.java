@@ -9,16 +9,17 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts how many operations took how long: in bands, of which there are 16 from each power of two
- * to the next, as in HdrHistogram. Takes 5 KB once there is something in it. May be used by many
- * threads.
+ * A thread-safe, log-linear latency histogram with 16 bands per power of two, as in HdrHistogram.
+ * Its 5 KB of counters are allocated on first use.
  */
 public final class Histogram {
 
-    /** So the last time of a band is at most a 16th longer than the first one. */
+    /**
+     * With 16 bands per power of two, a band's upper bound exceeds its lower bound by at most 1/16.
+     */
     private static final int BAND_BITS = 4;
 
-    /** Whatever takes longer, 18 minutes, is in the last band. */
+    /** About 18 minutes. Longer durations are counted in the last band. */
     private static final long NANOS_MAX = (1L << 40) - 1;
 
     private final AtomicLong totalNanos = new AtomicLong();
@@ -27,10 +28,10 @@ public final class Histogram {
     private volatile @Nullable AtomicLongArray counts;
 
     /**
-     * Counts operations.
+     * Records operations of equal duration.
      *
-     * @param nanos how long each of them took
-     * @param count how many there were
+     * @param nanos the duration of each operation
+     * @param count the number of operations
      */
     public void add(long nanos, long count) {
         long positive = Math.max(0, nanos);
@@ -55,7 +56,7 @@ public final class Histogram {
         return present;
     }
 
-    /** Returns what was counted so far. */
+    /** Returns a copy of the current histogram. */
     public Latency latency() {
         AtomicLongArray present = counts;
         List<Band> bands = new ArrayList<>();
@@ -72,12 +73,12 @@ public final class Histogram {
 
     static int bandOf(long nanos) {
         long bounded = Math.min(nanos, NANOS_MAX);
-        // Times of fewer than BAND_BITS + 1 bits have a band of their own.
+        // Each duration of at most BAND_BITS + 1 bits has its own band.
         int shift = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(bounded) - BAND_BITS - 1);
         return (shift << BAND_BITS) + (int) (bounded >>> shift);
     }
 
-    /** Returns the longest time that is in a band, in nanoseconds. */
+    /** Returns the inclusive upper bound of a band, in nanoseconds. */
     static long lastOf(int band) {
         int shift = Math.max(0, (band >> BAND_BITS) - 1);
         long first = (long) band - ((long) shift << BAND_BITS);

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What one open store measures of itself. May be used by many threads. */
+/**
+ * The latency histograms, write stall counters and Flight Recorder events of one open store.
+ * Thread-safe.
+ */
 public final class Measures {
 
     private final String store;
@@ -22,7 +25,9 @@ public final class Measures {
     private final AtomicLong refusedWrites = new AtomicLong();
 
     /**
-     * @param store its directory, for the events
+     * Creates the metrics of a store.
+     *
+     * @param store the store's directory, which labels its Flight Recorder events
      */
     public Measures(String store) {
         this.store = store;
@@ -51,12 +56,12 @@ public final class Measures {
         return commits;
     }
 
-    /** Says that a writer begins to wait. */
+    /** Starts timing a write stall. The caller closes the result when the stall ends. */
     public Stall stall(Cause cause) {
         return new Stall(counter(cause), Recorder.present().stall(store, cause.name()));
     }
 
-    /** Returns how writers have waited for one cause. */
+    /** Returns the totals of the write stalls with the given cause. */
     public Stalls stalls(Cause cause) {
         return counter(cause).stalls();
     }
@@ -65,7 +70,7 @@ public final class Measures {
         return Objects.requireNonNull(stalls.get(cause));
     }
 
-    /** Counts a write that failed although the store stays writable. */
+    /** Counts a failed write that leaves the store writable. */
     public void writeRefused() {
         refusedWrites.incrementAndGet();
     }
@@ -74,39 +79,39 @@ public final class Measures {
         return refusedWrites.get();
     }
 
-    /** Says that a flush begins. */
+    /** Begins a Flight Recorder event for a flush. */
     public Recorded flush() {
         return Recorder.present().flush(store);
     }
 
     /**
-     * Says that a step of a merge begins.
+     * Begins a Flight Recorder event for a compaction step.
      *
-     * @param plan what is done with the tables, in a word
+     * @param plan a one-word label for the kind of step
      */
     public Recorded merge(String plan) {
         return Recorder.present().merge(store, plan);
     }
 
     /**
-     * Says that the log is being forced.
+     * Begins a Flight Recorder event for an fsync of the log.
      *
-     * @param cause who wants that, in a word
+     * @param cause a one-word label for the reason
      */
     public Recorded sync(String cause) {
         return Recorder.present().sync(store, cause);
     }
 
     /**
-     * Says that a read begins.
+     * Begins a Flight Recorder event for a read.
      *
-     * @param operation what reads, in a word
+     * @param operation a one-word label for the kind of read
      */
     public Recorded read(String operation) {
         return Recorder.present().read(store, operation);
     }
 
-    /** Returns what was measured so far. */
+    /** Returns a copy of the current latencies and stall totals. */
     public Latencies latencies() {
         return new Latencies(
                 gets.latency(),

@@ -3,13 +3,13 @@ package dev.logkv.engine.measure;
 import dev.logkv.Latencies.Latency;
 
 /**
- * Measures operations that are too short for each to be measured: of each thread the first {@value
- * #FIRST}, and then one in 128 on average. The distance is random, so that nothing in the rhythm of
- * a program is always left out. Whoever does an operation asks {@link #next} before, and says
- * {@link #ended} after it if that was not 0.
+ * A sampling timer for operations that are too short to time every call. It samples each thread's
+ * first {@value #FIRST} operations, and then one in 128 on average. The interval is random, so that
+ * a periodic workload cannot bias the samples. The caller invokes {@link #next} before an operation
+ * and, if the result is not 0, {@link #ended} after it.
  *
- * <p>The counters are spread by thread, and plain: where two threads meet, some operations are
- * counted wrongly, and nobody waits.
+ * <p>Any thread may call it. The sampling state is striped by thread id and deliberately
+ * unsynchronized: threads that share a stripe may miscount some operations, but never block.
  */
 public final class Meter {
 
@@ -17,11 +17,12 @@ public final class Meter {
 
     private static final int STRIPES = 32;
 
-    /** In longs: two cache lines, since they are fetched in pairs. */
+    /** The stripe size in longs: two cache lines, because CPUs prefetch them in pairs. */
     private static final int STRIPE_LONGS = 16;
 
-    // In each stripe, for each meter: how many operations are left out before the next that is
-    // measured, and what the distance follows from, which at first is how many were measured.
+    // The slots of each meter in a stripe. LEFT is the number of operations to skip before the next
+    // sample. SEED is the random state that determines the interval; at first, it counts the
+    // samples taken.
     private static final int LEFT = 0;
     private static final int SEED = 1;
     private static final int METER_LONGS = 2;
@@ -31,8 +32,10 @@ public final class Meter {
     private final Histogram histogram = new Histogram();
 
     /**
-     * @param stripes from {@link #stripes}; up to 8 meters may share them
-     * @param number of this meter among those, from 0
+     * Creates a meter.
+     *
+     * @param stripes an array from {@link #stripes}, which up to 8 meters may share
+     * @param number this meter's index among them, from 0
      */
     Meter(long[] stripes, int number) {
         this.stripes = stripes;
@@ -44,7 +47,8 @@ public final class Meter {
     }
 
     /**
-     * Returns for how many operations the present one is to be measured, itself included; mostly 0.
+     * Returns the weight of the current operation: the number of operations that its sample
+     * represents, including itself, or 0 if it is not sampled.
      */
     public int next() {
         int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
@@ -65,7 +69,7 @@ public final class Meter {
         return distance(seed);
     }
 
-    /** Returns how many operations there are from one that is measured to the next: 1 to 256. */
+    /** Returns the number of operations from one sample to the next: 1 to 256. */
     private static int distance(long seed) {
         return isFirst(seed) ? 1 : 1 + (int) (seed >>> 56);
     }
@@ -75,25 +79,27 @@ public final class Meter {
     }
 
     /**
-     * Counts an operation that has ended now.
+     * Records a sampled operation that has just ended.
      *
-     * @param count what {@link #next} has returned
+     * @param count the weight returned by {@link #next}
      */
     public void ended(int count, long beganNanos) {
         add(System.nanoTime() - beganNanos, count);
     }
 
-    /** Counts an operation as above that did the same several times. */
+    /**
+     * Records a sampled call that performed {@code times} operations, each with the mean duration.
+     */
     public void ended(int count, int times, long beganNanos) {
         histogram.add((System.nanoTime() - beganNanos) / times, (long) count * times);
     }
 
-    /** Counts an operation that took so long. */
+    /** Records a sample with the given duration and weight. */
     public void add(long nanos, int count) {
         histogram.add(nanos, count);
     }
 
-    /** Returns what was counted so far. */
+    /** Returns a copy of the current histogram. */
     public Latency latency() {
         return histogram.latency();
     }

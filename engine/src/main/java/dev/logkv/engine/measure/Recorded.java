@@ -1,16 +1,16 @@
 package dev.logkv.engine.measure;
 
-/** An event of the Flight Recorder that has begun. */
+/** A Flight Recorder event that has begun and is not yet committed. */
 public interface Recorded {
 
-    /** What nobody records. */
+    /** The no-op event, used when the event type is not being recorded. */
     Recorded NONE = new Recorded() {};
 
     /**
-     * Says that it has ended. One that failed may be left as it is.
+     * Ends and commits the event. A failed operation may skip this call.
      *
-     * @param bytes what was read, written or synced
-     * @param tables how many tables were written
+     * @param bytes the number of bytes read, written or synced
+     * @param tables the number of tables written
      */
     default void ended(long bytes, int tables) {}
 }

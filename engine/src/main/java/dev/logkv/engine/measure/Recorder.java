@@ -3,15 +3,16 @@ package dev.logkv.engine.measure;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Begins events of the JDK's Flight Recorder. Each is {@link Recorded#NONE} while nobody records
- * such events, and always where the JVM has no module {@code jdk.jfr}: LogKV can do without.
+ * A factory for JDK Flight Recorder (JFR) events that keeps the module {@code jdk.jfr} optional.
+ * Each method returns {@link Recorded#NONE} if its event type is not being recorded, or if the JVM
+ * lacks that module.
  */
 interface Recorder {
 
-    /** Has no events. */
+    /** The no-op recorder. */
     Recorder NONE = new Recorder() {};
 
-    /** Returns the one for the moment. */
+    /** Returns the JFR recorder if JFR is available and initialized, otherwise {@link #NONE}. */
     static Recorder present() {
         return Presence.IS_IN_JVM && FlightRecorder.isInitialized() ? Loaded.EVENTS : NONE;
     }
@@ -36,7 +37,7 @@ interface Recorder {
         return Recorded.NONE;
     }
 
-    /** Whether there is a Flight Recorder. */
+    /** Detects whether this JVM has the Flight Recorder. */
     final class Presence {
 
         private static final boolean IS_IN_JVM = isInJvm();
@@ -54,8 +55,8 @@ interface Recorder {
     }
 
     /**
-     * The events, once somebody has begun to record: before that, the JVM would take up to half a
-     * second to load the first one.
+     * The lazy holder of the event classes, which are loaded only once JFR is initialized. Before
+     * that, loading the first one would take up to half a second.
      */
     final class Loaded {
 

@@ -1,6 +1,6 @@
 package dev.logkv.engine.measure;
 
-/** One wait of a writer. Whoever has waited closes it. */
+/** One write stall in progress. The stalled writer closes it to record the duration. */
 public final class Stall implements AutoCloseable {
 
     private final StallCounter counter;

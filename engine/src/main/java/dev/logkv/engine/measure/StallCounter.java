@@ -4,7 +4,9 @@ import dev.logkv.Latencies.Cause;
 import dev.logkv.Latencies.Stalls;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts how often and how long writers waited for one cause. */
+/**
+ * The count, total duration and maximum duration of the write stalls with one cause. Thread-safe.
+ */
 final class StallCounter {
 
     private final Cause cause;

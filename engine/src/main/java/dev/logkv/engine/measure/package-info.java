@@ -1,6 +1,7 @@
 /**
- * What an open store measures of itself: how long operations take, what writers wait for, and
- * events for the JDK's Flight Recorder.
+ * The instrumentation of an open store: latency histograms, write stall counters, and JDK Flight
+ * Recorder (JFR) events. {@code Measures} is the entry point, with one instance per store. Short
+ * operations are sampled by a {@code Meter}. Meters, histograms and counters are thread-safe.
  */
 @NullMarked
 package dev.logkv.engine.measure;

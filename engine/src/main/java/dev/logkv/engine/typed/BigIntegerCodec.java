@@ -5,8 +5,8 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 
 /**
- * Whole numbers of any size: the shortest two's complement, after its length. The length is
- * negative for a negative number, because a longer one is less.
+ * The order-preserving codec for {@link BigInteger}: a length, followed by the shortest two's
+ * complement form. The length is negated for negative numbers, so that longer ones sort first.
  */
 final class BigIntegerCodec implements KeyCodec<BigInteger> {
 

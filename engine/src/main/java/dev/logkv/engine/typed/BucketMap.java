@@ -13,10 +13,13 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket as a map, or the part of one that a range contains. It has no state of its own. */
+/**
+ * A {@code ConcurrentNavigableMap} view of a bucket, or of a key range in it. It has no mutable
+ * state and is thread-safe.
+ */
 public final class BucketMap<K, V> extends MapNavigation<K, V> {
 
-    /** Makes the map of a whole bucket. */
+    /** Creates a map view of an entire bucket. */
     public BucketMap(MapSource bucket, KeyCodec<K> keys, Codec<V> values) {
         this(new TypedBucket<>(bucket, keys, values), Range.all());
     }
@@ -83,7 +86,7 @@ public final class BucketMap<K, V> extends MapNavigation<K, V> {
         return bucket.replace(bytes, old -> Objects.deepEquals(old, oldValue), newValue) != null;
     }
 
-    /** Returns the bytes of a key to write to, and refuses one that this part cannot have. */
+    /** Encodes a key for a write, and rejects it if it is outside this submap's range. */
     private byte[] encodeWithin(K key) {
         byte[] bytes = bucket.encode(key);
         if (!range.contains(bytes)) {
@@ -105,7 +108,10 @@ public final class BucketMap<K, V> extends MapNavigation<K, V> {
                 && bucket.replace(bytes, old -> Objects.deepEquals(old, value), null) != null;
     }
 
-    /** {@inheritDoc} Outside of the bounds, the key is absent and can only stay so. */
+    /**
+     * {@inheritDoc} A key outside this submap's range is absent, and the function must return null
+     * for it.
+     */
     @Override
     public @Nullable V compute(
             K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {

@@ -7,15 +7,13 @@ import dev.logkv.Range;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Any implementation of {@link Bucket} as the source of a map. */
+/** Adapts any {@link Bucket} implementation to a {@link MapSource}. */
 public class BucketSource implements MapSource {
 
     private final Bucket bucket;
     private final Expiry expiry;
 
-    /**
-     * @param expiry of the values that the map stores
-     */
+    /** Creates a source whose writes apply the given expiry policy. */
     public BucketSource(Bucket bucket, Expiry expiry) {
         this.bucket = bucket;
         this.expiry = expiry;
@@ -68,7 +66,10 @@ public class BucketSource implements MapSource {
         bucket.deleteRange(range);
     }
 
-    /** A program's own {@link Bucket} need not implement the methods that take an expiry. */
+    /**
+     * Returns whether the expiry overloads are needed. A user's {@link Bucket} may not implement
+     * them.
+     */
     private boolean expires() {
         return !expiry.equals(Expiry.never());
     }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.logkv.KeyCodec;
 
-/** Bytes as they are. */
+/** The identity codec for byte arrays. It does not copy them. */
 final class BytesCodec implements KeyCodec<byte[]> {
 
     @Override

@@ -12,10 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the codecs of the components of a record, and of the records in it, by their types. */
+/**
+ * Resolves the codecs for the components of a record and its nested records by type. Not
+ * thread-safe: it is used only while a record codec is being built.
+ */
 final class ComponentCodecs {
 
-    /** Makes the codec of a nested record. */
+    /** Creates the codec for a nested record. */
     interface RecordFactory {
         Codec<?> of(
                 MethodHandles.Lookup lookup, Class<? extends Record> type, ComponentCodecs codecs);
@@ -25,7 +28,7 @@ final class ComponentCodecs {
     private final RecordFactory records;
     private final Set<Class<?>> givenTypes = new HashSet<>();
 
-    /** Those that were given, and those of the records that were found so far. */
+    /** The caller's custom codecs, and the codecs of the records resolved so far. */
     private final Map<Class<?>, Codec<?>> known = new HashMap<>();
 
     ComponentCodecs(
@@ -37,12 +40,12 @@ final class ComponentCodecs {
         given.forEach((type, codec) -> known.put(Types.rawWrapper(type), codec));
     }
 
-    /** Adds the codec of a record, unless the caller has given another one for it. */
+    /** Registers a record's codec, unless the caller supplied a custom one for it. */
     void add(Class<?> type, Codec<?> codec) {
         known.putIfAbsent(type, codec);
     }
 
-    /** Returns whether the caller has given a codec for a class. */
+    /** Returns whether the caller supplied a custom codec for a class. */
     boolean isGiven(Class<?> type) {
         return givenTypes.contains(type);
     }

@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Keys that all have the same length. Numbers in them have their highest byte first. */
+/**
+ * A codec for fixed-length keys, defined by a write and a read function. Numbers are big-endian.
+ */
 final class FixedCodec<T> implements KeyCodec<T> {
 
     private final String name;

@@ -8,15 +8,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A component of a record, or an element of a list, as it lies in the bytes of a value: its length
- * plus one as a varint, then its own bytes. A single zero stands for null and for an empty {@code
+ * The length-prefixed encoding of a record component or a list element: the length plus one as a
+ * varint, followed by the encoded bytes. A single zero byte encodes null or an empty {@code
  * Optional}.
  *
- * @param isOptional whether the codec is that of what an {@code Optional} contains
+ * @param isOptional whether the value is an {@code Optional}, whose content {@code codec} encodes
  */
 record Frame(Codec<Object> codec, boolean isOptional) {
 
-    @SuppressWarnings("unchecked") // a value of another type is refused when it is written
+    @SuppressWarnings("unchecked") // encoding rejects a value of the wrong type
     static Frame of(Codec<?> codec, boolean isOptional) {
         return new Frame((Codec<Object>) codec, isOptional);
     }

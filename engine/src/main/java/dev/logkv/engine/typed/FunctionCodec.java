@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Codec;
 import java.util.function.Function;
 
-/** A codec made of two functions. */
+/** A codec that delegates to two functions. */
 public final class FunctionCodec<T> implements Codec<T> {
 
     private final Function<? super T, byte[]> encode;
     private final Function<byte[], ? extends T> decode;
 
-    /** Makes the codec; the functions are opposites of each other. */
+    /** Creates the codec. The functions must be inverses of each other. */
     public FunctionCodec(Function<? super T, byte[]> encode, Function<byte[], ? extends T> decode) {
         this.encode = requireNonNull(encode);
         this.decode = requireNonNull(decode);

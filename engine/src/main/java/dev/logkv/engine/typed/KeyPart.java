@@ -5,15 +5,16 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * One part of a key that has several. A part of fixed length is there as it is. Any other one is
- * followed by a zero, which is less than all that a longer part could have there. So that it has no
- * zero itself, 00 becomes 01 01, and 01 becomes 01 02.
+ * The encoding of one part of a composite key. A fixed-length part is written unchanged. A
+ * variable-length part is terminated by 00, which sorts before any byte of a longer part. Its
+ * content is escaped so that it has no 00: 00 becomes 01 01, and 01 becomes 01 02.
  *
- * <p>No part is the beginning of another one with the same codec, and the order stays the same.
+ * <p>The encoding preserves order and is prefix-free: no encoded part is a prefix of another one
+ * with the same codec.
  */
 final class KeyPart {
 
-    /** On disk: never change these. */
+    /** On disk: never change these values. */
     private static final int END = 0;
 
     private static final int ESCAPE = 1;
@@ -40,7 +41,7 @@ final class KeyPart {
         }
         byte[] bytes = new byte[Math.min(fixed, source.remaining())];
         source.get(bytes);
-        return codec.decode(bytes); // refuses too few
+        return codec.decode(bytes); // rejects a truncated part
     }
 
     private static void writeEscaped(byte[] bytes, ByteArrayOutputStream target) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keys of several parts, one {@link KeyPart} after the other. */
+/** The codec for composite keys: the concatenation of their {@link KeyPart} encodings. */
 public final class KeyTuple<T> implements TupleCodec<T> {
 
     private final List<KeyCodec<Object>> parts;
@@ -35,12 +35,15 @@ public final class KeyTuple<T> implements TupleCodec<T> {
         fixedBytes = isFixed ? parts.stream().mapToInt(KeyCodec::fixedBytes).sum() : 0;
     }
 
-    /** Returns the codec of lists with one element for each codec. */
+    /** Returns a codec for lists that have one element per part codec. */
     public static TupleCodec<List<Object>> ofList(List<KeyCodec<?>> parts) {
         return new KeyTuple<>(untyped(parts), List::toArray, List::of);
     }
 
-    /** Returns the codec of a record; without codecs, they follow from the types. */
+    /**
+     * Returns a codec for a record. If {@code parts} is empty, the component types select the
+     * codecs.
+     */
     public static <T extends Record> TupleCodec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, List<KeyCodec<?>> parts) {
         RecordShape<T> shape = RecordShape.of(lookup, type);
@@ -62,9 +65,9 @@ public final class KeyTuple<T> implements TupleCodec<T> {
     }
 
     /**
-     * Returns the codecs that follow from the types of the components.
+     * Returns the built-in codecs for the component types.
      *
-     * @param enclosing the record and those that contain it
+     * @param enclosing the record and the records that contain it, to detect recursive types
      */
     private static List<KeyCodec<?>> byType(
             MethodHandles.Lookup lookup, RecordShape<?> shape, Set<Class<?>> enclosing) {
@@ -91,7 +94,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
         return codecs;
     }
 
-    @SuppressWarnings("unchecked") // a value of another type is refused when it is written
+    @SuppressWarnings("unchecked") // encoding rejects a value of the wrong type
     private static List<KeyCodec<Object>> untyped(List<KeyCodec<?>> parts) {
         return parts.stream().map(part -> (KeyCodec<Object>) part).toList();
     }

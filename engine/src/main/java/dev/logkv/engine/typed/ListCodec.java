@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists as values: a {@link Frame} for each element. */
+/** The value codec for lists: one {@link Frame} per element. */
 public final class ListCodec implements Codec<List<@Nullable Object>> {
 
     private final Frame element;
@@ -17,8 +17,8 @@ public final class ListCodec implements Codec<List<@Nullable Object>> {
         this.element = element;
     }
 
-    /** Returns the codec of lists whose elements have a codec. */
-    @SuppressWarnings("unchecked") // the elements are what their codec reads
+    /** Returns a codec for lists with the given element codec. */
+    @SuppressWarnings("unchecked") // decoded elements have the element codec's type
     public static <T> Codec<List<T>> of(Codec<T> elements) {
         return (Codec<List<T>>) (Codec<?>) new ListCodec(Frame.of(elements, false));
     }

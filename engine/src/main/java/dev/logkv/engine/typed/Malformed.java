@@ -3,12 +3,12 @@ package dev.logkv.engine.typed;
 import dev.logkv.engine.codec.PrintableBytes;
 import java.nio.ByteBuffer;
 
-/** Makes the exceptions that say why bytes or values were refused. */
+/** Creates the exceptions that codecs throw for malformed bytes or invalid values. */
 final class Malformed {
 
     private Malformed() {}
 
-    /** Returns the exception for bytes that are not what they should be. */
+    /** Returns an exception that states the expected encoding and shows the actual bytes. */
     static IllegalArgumentException bytes(String expected, byte[] found) {
         return new IllegalArgumentException(
                 "expected "
@@ -20,7 +20,8 @@ final class Malformed {
     }
 
     /**
-     * Returns the exception for bytes that are being read, and shows them from the first one on.
+     * Returns the same exception for a buffer. It shows the bytes from index 0, whatever the
+     * position.
      */
     static IllegalArgumentException bytes(String expected, ByteBuffer found) {
         byte[] all = new byte[found.limit()];
@@ -28,7 +29,7 @@ final class Malformed {
         return bytes(expected, all);
     }
 
-    /** Returns the same exception with the place in a larger value before it. */
+    /** Wraps an exception, prefixing its message with the location inside the enclosing value. */
     static IllegalArgumentException at(String place, RuntimeException cause) {
         String reason = cause instanceof IllegalArgumentException ? cause.getMessage() : "" + cause;
         return new IllegalArgumentException(place + ": " + reason, cause);

@@ -8,7 +8,7 @@ import java.util.Spliterators;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a map, in its order. */
+/** The entry set view of a {@link BucketMap}, in map order. */
 final class MapEntries<K, V> extends MapSet<Map.Entry<K, V>> {
 
     private final Map<K, V> map;
@@ -18,7 +18,7 @@ final class MapEntries<K, V> extends MapSet<Map.Entry<K, V>> {
         this.map = map;
     }
 
-    /** {@inheritDoc} It does not know the size, which would have to be counted. */
+    /** {@inheritDoc} It reports no size, because counting would need a scan. */
     @Override
     public Spliterator<Map.Entry<K, V>> spliterator() {
         return Spliterators.spliteratorUnknownSize(

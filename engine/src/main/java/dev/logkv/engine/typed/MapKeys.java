@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a map. Each part and direction of them is that of a map. */
+/**
+ * The key set view of a {@link BucketMap}. Subsets and descending sets are the key sets of the
+ * corresponding map views.
+ */
 final class MapKeys<K> extends MapSet<K> implements NavigableSet<K> {
 
     private final ConcurrentNavigableMap<K, ?> map;
@@ -20,7 +23,7 @@ final class MapKeys<K> extends MapSet<K> implements NavigableSet<K> {
         this.map = map;
     }
 
-    /** {@inheritDoc} It does not know the size, which would have to be counted. */
+    /** {@inheritDoc} It reports no size, because counting would need a scan. */
     @Override
     public Spliterator<K> spliterator() {
         Iterator<K> keys = iterator();

@@ -11,15 +11,16 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a map knows by the order of its keys: its ends, the neighbours of a key, and its parts. The
- * direction of the range is that of the map, so a descending map needs no code of its own.
+ * The navigation methods of {@link BucketMap}: first and last entries, neighbors of a key, and
+ * submaps. The direction of the range is the order of the map, so a descending map needs no
+ * separate code.
  */
 abstract sealed class MapNavigation<K, V> extends AbstractMap<K, V>
         implements ConcurrentNavigableMap<K, V> permits BucketMap {
 
     final TypedBucket<K, V> bucket;
 
-    /** Which part of the bucket the map shows. */
+    /** The key range and direction of this view. */
     final Range range;
 
     MapNavigation(TypedBucket<K, V> bucket, Range range) {
@@ -27,7 +28,7 @@ abstract sealed class MapNavigation<K, V> extends AbstractMap<K, V>
         this.range = range;
     }
 
-    /** Returns the map of another part of the bucket. */
+    /** Returns a view of another range of the same bucket. */
     abstract ConcurrentNavigableMap<K, V> part(Range other);
 
     @Override

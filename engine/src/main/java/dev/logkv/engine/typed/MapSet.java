@@ -6,7 +6,10 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What the keys and the entries of a map have in common: neither is counted unless asked for. */
+/**
+ * The base class of the key set and the entry set of a {@link BucketMap}. It avoids implicit calls
+ * of {@code size()}, which scans the range.
+ */
 abstract sealed class MapSet<E> extends AbstractSet<E> permits MapEntries, MapKeys {
 
     private final Map<?, ?> map;
@@ -32,7 +35,7 @@ abstract sealed class MapSet<E> extends AbstractSet<E> permits MapEntries, MapKe
         return map.isEmpty();
     }
 
-    /** {@inheritDoc} It does not count this set first. */
+    /** {@inheritDoc} Unlike the inherited implementation, this does not call {@code size()}. */
     @Override
     public final boolean removeAll(Collection<?> elements) {
         boolean isChanged = false;

@@ -7,8 +7,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes behind a typed map: a bucket, or a transaction's view of one. Thread-safe. Methods are
- * atomic, and have the contracts of their namesakes in {@link dev.logkv.Bucket}.
+ * The byte-level storage behind a typed map: a bucket, or a transaction's view of one. Thread-safe.
+ * Methods are atomic, and follow the contracts of the {@link dev.logkv.Bucket} methods of the same
+ * name.
  */
 public interface MapSource {
 
@@ -19,7 +20,7 @@ public interface MapSource {
 
     Cursor scan(Range range);
 
-    /** Returns whether an iterator may read entries before it is asked for them. */
+    /** Returns whether an iterator may prefetch entries. */
     boolean allowsReadAhead();
 
     boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next);
@@ -28,12 +29,18 @@ public interface MapSource {
 
     byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function);
 
-    /** Removes the entry that was read as the first of a range, or returns false if it changed. */
+    /**
+     * Removes an entry that was read as the first of a range. Returns false if it has changed
+     * since.
+     */
     default boolean removeFirst(Range range, byte[] key, byte[] value) {
         return compareAndSet(key, value, null);
     }
 
-    /** Repeats an attempt until it succeeds. It fails if another thread has written to a range. */
+    /**
+     * Repeats an attempt until it succeeds. An attempt fails when another thread writes to the
+     * range.
+     */
     default void retry(Range range, BooleanSupplier attempt) {
         while (!attempt.getAsBoolean()) {
             Thread.onSpinWait();

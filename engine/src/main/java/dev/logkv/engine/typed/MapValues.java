@@ -8,7 +8,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Supplier;
 
-/** The values of a map, in the order of their keys. */
+/** The values view of a {@link BucketMap}, in key order. */
 final class MapValues<V> extends AbstractCollection<V> {
 
     private final Map<?, V> map;
@@ -24,7 +24,7 @@ final class MapValues<V> extends AbstractCollection<V> {
         return iterators.get();
     }
 
-    /** {@inheritDoc} It does not know the size, which would have to be counted. */
+    /** {@inheritDoc} It reports no size, because counting would need a scan. */
     @Override
     public Spliterator<V> spliterator() {
         return Spliterators.spliteratorUnknownSize(

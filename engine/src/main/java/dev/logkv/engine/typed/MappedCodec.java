@@ -5,14 +5,14 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.KeyCodec;
 import java.util.function.Function;
 
-/** Stores keys of one type as keys of another. */
+/** A key codec that converts keys to another type and delegates to that type's codec. */
 public final class MappedCodec<T, U> implements KeyCodec<U> {
 
     private final KeyCodec<T> stored;
     private final Function<? super T, ? extends U> decode;
     private final Function<? super U, ? extends T> encode;
 
-    /** Makes the codec; the functions are opposites of each other. */
+    /** Creates the codec. The functions must be inverses of each other. */
     public MappedCodec(
             KeyCodec<T> stored,
             Function<? super T, ? extends U> decode,

@@ -14,14 +14,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as values whose components are identified by name and type. A header is followed by three
- * {@link Frame frames} for each component: name, {@linkplain TypeTags type tag} and value.
- * Components are sorted by name, so moving one does not change the bytes. See
- * docs/format/codecs.md.
+ * The value codec for records that identifies components by name and type, which allows schema
+ * evolution. A header is followed by three {@link Frame frames} per component: name, {@linkplain
+ * TypeTags type tag} and value. Components are sorted by name, so reordering them does not change
+ * the encoding. See docs/format/codecs.md.
  */
 public final class NamedRecordCodec<T extends Record> implements Codec<T> {
 
-    /** On disk. {@link RecordCodec} begins with a number of components, which is at most 254. */
+    /**
+     * The first byte, on disk. A {@link RecordCodec} value starts with its component count, at most
+     * 254.
+     */
     static final int MARKER = 0xff;
 
     /** On disk: never renumber. */
@@ -30,7 +33,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     /** Marker, version and number of components. */
     private static final int HEADER_BYTES = 3;
 
-    /** In place of the index of a component. */
+    /** The index that marks a removed component. */
     private static final int REMOVED = -1;
 
     private static final Frame TEXT = Frame.of(Scalars.STRING, false);
@@ -43,12 +46,12 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     /** The indexes of the components, sorted by name. */
     private final List<Integer> order;
 
-    /** The index of the component for each present, former and removed name. */
+    /** Maps each current, former and removed name to its component index. */
     private final Map<String, Integer> indexes = new HashMap<>();
 
     private NamedRecordCodec(MethodHandles.Lookup lookup, Class<T> type, ComponentCodecs codecs) {
         shape = RecordShape.of(lookup, type);
-        codecs.add(type, this); // before the frames, because a record may contain itself
+        codecs.add(type, this); // registered first, because a record may contain itself
         frames = codecs.frames(shape);
         tags = shape.components().stream().map(each -> TypeTags.of(each.type(), codecs)).toList();
         order =
@@ -59,7 +62,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         declareNames(type);
     }
 
-    /** Returns the codec of a record, whose components have the codecs given or known. */
+    /** Returns the codec for a record. The given codecs take precedence over the built-in ones. */
     public static <T extends Record> Codec<T> of(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
         return new NamedRecordCodec<>(
@@ -145,7 +148,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return shape.join(parts);
     }
 
-    /** Returns the number of stored components. */
+    /** Validates the header and returns the number of stored components. */
     private static int readHeader(ByteBuffer source) {
         if (source.remaining() < HEADER_BYTES || (source.get() & 0xff) != MARKER) {
             throw Malformed.bytes(

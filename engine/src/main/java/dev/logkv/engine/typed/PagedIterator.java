@@ -10,18 +10,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through a range one page after the other. No cursor is open between two calls, so an
- * iterator that nobody uses any more holds nothing but its page. Each page shows the bucket as it
- * was when the page was read.
+ * A weakly consistent map iterator that reads a range in pages. No cursor stays open between calls,
+ * so an abandoned iterator holds only its current page. Each page reflects the bucket at the time
+ * it was read. Not thread-safe; overlapping calls are detected and rejected.
  */
 final class PagedIterator<E> implements Iterator<E> {
 
-    /** Entries of the first page. Each later one has twice as many: who reads on may read all. */
+    /**
+     * Entries in the first page. The size then doubles, because a long scan is likely to continue.
+     */
     private static final int FIRST_PAGE_ENTRIES = 8;
 
     private static final int PAGE_ENTRIES_MAX = 1024;
 
-    /** A page ends with the entry that reaches this size. */
+    /** A page ends with the entry that brings it to this size. */
     private static final long PAGE_BYTES = 256 << 10;
 
     private final MapSource bucket;
@@ -29,7 +31,7 @@ final class PagedIterator<E> implements Iterator<E> {
     private final Function<StoredEntry, E> decoder;
     private final OverlapGuard guard = new OverlapGuard("iterator");
 
-    /** What no page has contained yet. */
+    /** The part of the range that has not been read yet. */
     private Range rest;
 
     private ArrayDeque<StoredEntry> page = new ArrayDeque<>();
@@ -40,8 +42,10 @@ final class PagedIterator<E> implements Iterator<E> {
     private @Nullable StoredEntry returned;
 
     /**
-     * @param hasValues whether the decoder needs the values; without them, they are not read
-     * @param decoder makes an element of an entry
+     * Creates an iterator over a range.
+     *
+     * @param hasValues whether the decoder needs the values; if not, they are not read
+     * @param decoder converts a stored entry to an element
      */
     PagedIterator(
             MapSource bucket, Range range, boolean hasValues, Function<StoredEntry, E> decoder) {
@@ -75,7 +79,7 @@ final class PagedIterator<E> implements Iterator<E> {
             if (!fillPage()) {
                 throw new NoSuchElementException();
             }
-            returned = null; // an entry that fails to decode is not returned, so not removable
+            returned = null; // an entry that fails to decode must not be removable
             StoredEntry entry = page.remove();
             E element = decoder.apply(entry.copy());
             returned = entry;
@@ -86,8 +90,8 @@ final class PagedIterator<E> implements Iterator<E> {
     }
 
     /**
-     * {@inheritDoc} An element with a value is only removed if no other value has replaced it, so
-     * that a filter never removes what it has not seen.
+     * {@inheritDoc} An element that includes a value is removed only if that value is unchanged, so
+     * a filter never removes a value that it has not seen.
      */
     @Override
     public void remove() {

@@ -6,16 +6,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts ranges where maps are cut. Whether a bound is inclusive is part of its bytes: the least key
- * after another one is that key with a zero at its end.
+ * Computes the key ranges of submaps. A {@link Range} is half-open, so an exclusive lower bound or
+ * an inclusive upper bound is expressed as the key's successor: the key followed by a zero byte.
  */
 final class RangeCut {
 
     private RangeCut() {}
 
     /**
-     * Returns what is left of a range from a key on, in its direction. That is all of it if the key
-     * comes before its start.
+     * Returns the rest of a range from a key onward, in its direction. If the key precedes the
+     * start of the range, that is the entire range.
      */
     static Range onward(Range range, byte[] key, boolean inclusive) {
         byte[] bound = bound(range, key, inclusive);
@@ -26,9 +26,9 @@ final class RangeCut {
     }
 
     /**
-     * Returns the part of a range from a key on, in its direction.
+     * Returns the part of a range from a key onward, in its direction.
      *
-     * @throws IllegalArgumentException if the part would begin or end outside of the range
+     * @throws IllegalArgumentException if the part would start or end outside the range
      */
     static Range tail(Range range, byte[] key, boolean inclusive) {
         byte[] bound = bound(range, key, inclusive);
@@ -47,7 +47,7 @@ final class RangeCut {
         return tail(range.reversed(), key, inclusive).reversed();
     }
 
-    /** Returns the exception for a key that a part of a map cannot have. */
+    /** Returns the exception for a key outside a submap's range. */
     static IllegalArgumentException outside(Range range, byte[] key) {
         byte[] from = range.from();
         byte[] to = range.to();
@@ -60,7 +60,7 @@ final class RangeCut {
     }
 
     /**
-     * Returns the bound in the bytes of a range: a lower one includes its key, an upper does not.
+     * Converts a start key to a range bound, which is inclusive if lower and exclusive if upper.
      */
     private static byte[] bound(Range range, byte[] key, boolean inclusive) {
         return inclusive == range.isReversed() ? next(key) : key;

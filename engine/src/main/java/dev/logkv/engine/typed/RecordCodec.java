@@ -9,22 +9,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as values: the number of components as one byte, then a {@link Frame} for each. Later
- * versions of a record have more components, at the end.
+ * The positional value codec for records: the component count as one byte, then one {@link Frame}
+ * per component. Later versions of a record may append components.
  */
 public final class RecordCodec<T extends Record> implements Codec<T> {
 
     private final RecordShape<T> shape;
     private final List<Frame> frames;
 
-    /** The codec is known to its components before it is complete: a record may contain itself. */
+    /** Registers the codec before resolving its components, because a record may contain itself. */
     private RecordCodec(RecordShape<T> shape, Class<T> type, ComponentCodecs codecs) {
         this.shape = shape;
         codecs.add(type, this);
         frames = codecs.frames(shape);
     }
 
-    /** Returns the codec of a record, whose components have the codecs given or known. */
+    /** Returns the codec for a record. The given codecs take precedence over the built-in ones. */
     public static <T extends Record> Codec<T> of(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
         return of(lookup, type, new ComponentCodecs(lookup, codecs, RecordCodec::of));

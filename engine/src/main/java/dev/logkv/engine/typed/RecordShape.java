@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record type taken apart and put together: by its accessors and its canonical constructor, as
- * far as the caller's lookup may use them.
+ * Reflective access to a record type: method handles for its accessors and canonical constructor,
+ * obtained with the access rights of the caller's lookup.
  */
 final class RecordShape<T extends Record> {
 
-    /** A component: its name and its type as it was declared. */
+    /** A component's name and declared generic type. */
     record Component(String name, Type type) {}
 
     private final Class<T> type;
@@ -74,7 +74,7 @@ final class RecordShape<T extends Record> {
         return components;
     }
 
-    /** Returns a component's name for messages. */
+    /** Returns a description of a component for error messages. */
     String place(int index) {
         return "component " + components.get(index).name() + " of " + type.getTypeName();
     }
@@ -93,9 +93,9 @@ final class RecordShape<T extends Record> {
     }
 
     /**
-     * Returns a record with these components.
+     * Constructs a record from component values.
      *
-     * @throws IllegalArgumentException if the constructor refuses them
+     * @throws IllegalArgumentException if the constructor rejects them
      */
     T join(@Nullable Object[] parts) {
         try {

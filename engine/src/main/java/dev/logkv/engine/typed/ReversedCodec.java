@@ -5,14 +5,14 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Keys in descending order: all bits of the {@linkplain KeyPart part} are inverted. Without the
- * mark at its end, "ab" would still come after "a".
+ * A key codec for descending order, which inverts all bits of the {@link KeyPart} encoding. That
+ * encoding's terminator is essential: without it, "ab" would still sort after "a".
  */
 public final class ReversedCodec<T> implements KeyCodec<T> {
 
     private final KeyCodec<T> ascending;
 
-    /** Makes the codec for the opposite order of another one. */
+    /** Creates a codec that reverses the order of another codec. */
     public ReversedCodec(KeyCodec<T> ascending) {
         this.ascending = ascending;
     }

@@ -11,8 +11,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codecs of single values. Bytes are compared without a sign, so the sign bit of numbers is
- * inverted. On disk: never change a form.
+ * The built-in codecs for scalar types. Keys are compared as unsigned bytes, so the key codecs
+ * invert the sign bit of numbers. On disk: never change an encoding.
  */
 public final class Scalars {
 
@@ -64,15 +64,13 @@ public final class Scalars {
 
     public static final KeyCodec<BigInteger> BIG_INTEGER = new BigIntegerCodec();
 
-    /** A number with its sign bit as it is, so not for keys. */
+    /** A plain big-endian long. Its sign bit is not inverted, so it does not preserve order. */
     public static final Codec<Long> COUNTER =
             new FunctionCodec<>(
                     value -> ByteBuffer.allocate(Long.BYTES).putLong(value).array(),
                     Scalars::readCounter);
 
-    /**
-     * As text, which keeps the number of decimal places. Text has another order, so not for keys.
-     */
+    /** A decimal as text, which preserves the scale but not the order. */
     static final Codec<BigDecimal> BIG_DECIMAL =
             new FunctionCodec<>(value -> STRING.encode(value.toString()), Scalars::readBigDecimal);
 
@@ -94,18 +92,20 @@ public final class Scalars {
 
     private Scalars() {}
 
-    /** Returns the codec of an enum by the names of its constants. */
+    /** Returns a codec that stores enum constants by name. */
     public static <E extends Enum<E>> KeyCodec<E> ofEnum(Class<E> type) {
         return STRING.map(name -> Enum.valueOf(type, name), Enum::name);
     }
 
-    /** Returns the codec of a type that is not primitive, or null if it is not a single value. */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // the class is that of an enum
+    /** Returns the built-in codec for a non-primitive class, or null if it is not a scalar type. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // guarded by isEnum
     static @Nullable KeyCodec<?> ofType(Class<?> type) {
         return type.isEnum() ? ofEnum((Class) type) : BY_TYPE.get(type);
     }
 
-    /** All bits of a negative number are inverted, because a greater one is less. */
+    /**
+     * Inverts the sign bit, or all bits of a negative number so that larger magnitudes sort first.
+     */
     private static void writeDouble(ByteBuffer target, double value) {
         long bits = Double.doubleToLongBits(value);
         target.putLong(bits ^ (bits >> 63 | Long.MIN_VALUE));

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.logkv.KeyCodec;
 import java.util.Arrays;
 
-/** Text as UTF-8, without the replacement of what has no form in it. */
+/**
+ * The strict UTF-8 codec. It rejects unpaired surrogates and malformed bytes instead of replacing
+ * them.
+ */
 final class StringCodec implements KeyCodec<String> {
 
     private static final char REPLACEMENT = '\ufffd';
@@ -27,7 +30,7 @@ final class StringCodec implements KeyCodec<String> {
     @Override
     public String decode(byte[] bytes) {
         String value = new String(bytes, UTF_8);
-        // Malformed bytes were replaced; the character itself has a form, too.
+        // U+FFFD marks malformed bytes but is also a valid character; re-encoding tells which.
         if (value.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(value.getBytes(UTF_8), bytes)) {
             throw Malformed.bytes("text in UTF-8", bytes);
         }

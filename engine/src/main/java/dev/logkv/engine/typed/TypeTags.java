@@ -63,7 +63,7 @@ final class TypeTags {
         };
     }
 
-    /** Returns a tag as words for a message. It may be one that is unknown. */
+    /** Returns a readable type name for a tag, for error messages. The tag may be unknown. */
     static String describe(String tag) {
         int depth = 0;
         while (tag.startsWith(LIST, depth)) {

@@ -16,11 +16,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket whose keys and values have types. Changes are atomic without a lock: a value is read,
- * the next one is computed, and all begins again if the bytes that were read are no longer there.
- * So it does not matter whether equal values have equal bytes.
+ * Typed operations on a bucket, which back {@link BucketMap}. Thread-safe. Updates are atomic and
+ * optimistic: they read the value, compute the new one, and retry if the stored bytes have changed.
+ * The comparison uses the bytes that were read, so equal values need not have equal encodings.
  *
- * <p>Keys are passed as bytes, because a map compares them with its bounds first.
+ * <p>Keys are passed already encoded, because the map first checks them against its bounds.
  */
 final class TypedBucket<K, V> {
 
@@ -41,11 +41,11 @@ final class TypedBucket<K, V> {
     }
 
     /**
-     * Returns the bytes of a key.
+     * Encodes a key.
      *
-     * @throws ClassCastException if it has another type
+     * @throws ClassCastException if the key has the wrong type
      */
-    @SuppressWarnings("unchecked") // the codec refuses a key of another type
+    @SuppressWarnings("unchecked") // the codec rejects a key of the wrong type
     byte[] encode(Object key) {
         return keys.encode((K) requireNonNull(key));
     }
@@ -58,7 +58,7 @@ final class TypedBucket<K, V> {
         return values.decode(entry.value());
     }
 
-    /** Returns an entry that stays as it is. */
+    /** Decodes an entry into an immutable map entry. */
     Map.Entry<K, V> entry(StoredEntry entry) {
         return Map.entry(key(entry), value(entry));
     }
@@ -80,7 +80,7 @@ final class TypedBucket<K, V> {
         byte[] next = values.encode(value);
         while (true) {
             byte[] present = bucket.get(key);
-            V old = decode(present); // before the write, because it may fail
+            V old = decode(present); // decode before writing, because decoding may fail
             if (bucket.compareAndSet(key, present, next)) {
                 return old;
             }
@@ -114,7 +114,7 @@ final class TypedBucket<K, V> {
         }
     }
 
-    /** Changes a value, or null, to what a function makes of it, and returns that. */
+    /** Replaces a value with a function's result and returns it. Null means absent. */
     @Nullable V compute(byte[] key, UnaryOperator<@Nullable V> function) {
         AtomicReference<@Nullable V> last = new AtomicReference<>();
         bucket.compute(
@@ -134,14 +134,14 @@ final class TypedBucket<K, V> {
                 range,
                 () -> {
                     StoredEntry first = first(range, true);
-                    // Decodes before the write, because that may fail.
+                    // Decode before writing, because decoding may fail.
                     last.set(first == null ? null : entry(first.copy()));
                     return first == null || bucket.removeFirst(range, first.key(), first.value());
                 });
         return last.get();
     }
 
-    /** Returns the entry that a range begins with in its direction, or null if it is empty. */
+    /** Returns the first entry of a range in its direction, or null if there is none. */
     private @Nullable StoredEntry first(Range range, boolean hasValue) {
         try (Cursor cursor = bucket.scan(range.limit(1))) {
             return cursor.next() ? StoredEntry.at(cursor, hasValue) : null;
@@ -158,7 +158,7 @@ final class TypedBucket<K, V> {
         return first == null ? null : key(first);
     }
 
-    /** Counts the entries of a range, one after the other. */
+    /** Counts the entries of a range by scanning it. */
     int count(Range range) {
         int count = 0;
         try (Cursor cursor = bucket.scan(range)) {
@@ -169,7 +169,10 @@ final class TypedBucket<K, V> {
         return count;
     }
 
-    /** Removes all entries of a range, at once unless a bound is longer than the longest key. */
+    /**
+     * Deletes a range with one range tombstone, or key by key if a bound exceeds the maximum key
+     * length.
+     */
     void clear(Range range) {
         if (isDeletable(range.from()) && isDeletable(range.to())) {
             bucket.deleteRange(range);

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Types that only the running program knows: those of components and of the parts of keys. */
+/** Helpers for the types of record components and key parts, which are known only at run time. */
 final class Types {
 
     private Types() {}
 
-    /** Returns the class of a type without its arguments; {@code Integer} for {@code int}. */
+    /**
+     * Returns the raw class of a type, boxed if it is primitive: {@code Integer} for {@code int}.
+     */
     static Class<?> rawWrapper(Type type) {
         return switch (type) {
             case Class<?> plain -> MethodType.methodType(plain).wrap().returnType();
@@ -50,7 +52,7 @@ final class Types {
         }
     }
 
-    /** Returns what a component is in a value that is older than the component. */
+    /** Returns the default for a component that is missing from an older stored value. */
     static @Nullable Object missing(Type type) {
         if (type instanceof Class<?> plain) {
             return plain.isPrimitive() ? Array.get(Array.newInstance(plain, 1), 0) : null;

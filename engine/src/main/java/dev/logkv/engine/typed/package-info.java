@@ -1,7 +1,9 @@
 /**
- * Keys and values with types. The codecs of the API write and read keys whose bytes have the order
- * of their values, and records and lists as values. All forms are on disk and never change;
- * docs/format/codecs.md describes them. With two codecs, a bucket is a map.
+ * Typed access to buckets: the implementations of {@link dev.logkv.Codec} and {@link
+ * dev.logkv.KeyCodec}, and {@code BucketMap}, which presents a bucket as a {@code
+ * ConcurrentNavigableMap}. Key encodings preserve the order of their type; value encodings also
+ * cover records and lists. All encodings are stored on disk and must never change;
+ * docs/format/codecs.md specifies them. Codecs and maps are thread-safe, but map iterators are not.
  */
 @NullMarked
 package dev.logkv.engine.typed;
