@@ -13,17 +13,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The work that was left when somebody asked for all of it to be done: the runs above the bottom,
- * the tables, and the segments with values of that moment. Later writes are not part of it, so
- * whoever waits for it does not wait for them.
+ * The scope of a manual compaction: the upper runs, tables and value segments that existed when it
+ * was requested. Later writes are not included, so the caller does not wait for their compaction.
  *
- * @param runs ids of the runs above the bottom that hold a part of it
- * @param newestTable greatest number of a table that belongs to it
- * @param segments ids of the segments with values
+ * @param runs ids of the runs above the bottom level that contain part of the backlog
+ * @param newestTable highest table number in the backlog
+ * @param segments ids of the value segments in the backlog
  */
 public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
 
-    /** The backlog when nobody asked for anything. */
+    /** The empty backlog, used when no manual compaction is pending. */
     public static final Backlog NONE = new Backlog(Set.of(), 0, Set.of());
 
     public Backlog {
@@ -31,7 +30,7 @@ public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
         segments = Set.copyOf(segments);
     }
 
-    /** Returns all that a version holds as a backlog. */
+    /** Returns a backlog that covers the entire version. */
     public static Backlog of(Version version) {
         return new Backlog(
                 new Tree(version)
@@ -47,9 +46,9 @@ public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
     }
 
     /**
-     * Returns this backlog after a step. A run joins it if a part of the backlog was merged into
-     * that run. So do the tables that such a step wrote above the bottom: they may reach the bottom
-     * unread, with deletions that have nothing left to hide.
+     * Returns this backlog after a step. An upper run joins the backlog if part of the backlog was
+     * compacted into it. So do the tables that such a step wrote: a trivial move may later take
+     * them to the bottom level with obsolete tombstones still in them.
      */
     public Backlog after(Plan plan, Outcome outcome) {
         return switch (plan) {

@@ -19,29 +19,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a {@link Plan}: writes the new tables and returns the edit that makes them part of the
- * store. The version itself is not changed, so a step that fails leaves the store as it was. For
- * engine threads, one step at a time; memtables may be flushed meanwhile.
+ * Executes one compaction step ({@link Plan}): writes the new tables and returns the version edit
+ * that adds them to the store. It does not install the edit, so a failed step leaves the store
+ * unchanged. Engine threads only, one step at a time; a flush may run concurrently.
  *
- * <p><b>A step of a merge</b> reads the sources from their first remaining key up to some key, the
- * end of the step, together with what the target holds on the same keys. Whatever lies after the
- * end stays where it is: tables are cut there. A range deletion that crosses the end is divided.
- * The part before the end goes into the outputs, and the rest stays in its table.
+ * <p><b>Step boundaries.</b> A step reads the source runs from their first remaining key up to an
+ * end key, together with the overlapping tables of the target run. Input tables that extend past
+ * the end key are cut there. A range tombstone that crosses the end key is split: the first part
+ * goes into the outputs, and the rest stays in its table.
  *
- * <p>A step ends when it has read or written enough, or before a table of the target that can be
- * left alone. All operations on one key are merged by the same step, into the same table.
+ * <p>A step ends when it reaches its read or write limit, or before a target table that does not
+ * need rewriting. All versions of a key are compacted by the same step, into the same table.
  *
- * <p><b>Checks.</b> Every operation that was read must have been written or dropped. A table is
- * removed only if it was read to its end and held as many operations as the version says, or if a
- * range deletion hides all of it. A table that is cut records how many operations were taken from
- * it. A step that finds a contradiction fails: with {@link LogKVException.Corruption} if one of the
- * tables turns out to be damaged, else with {@link IllegalStateException}.
+ * <p><b>Consistency checks.</b> Every operation that was read must have been written or dropped. A
+ * table is removed only if it was read to its end and had the entry count that the version records,
+ * or if a range tombstone covers all of it. A cut table records how many operations were consumed.
+ * If a check fails, the step throws {@link LogKVException.Corruption} if an input table turns out
+ * to be corrupt, and {@link IllegalStateException} otherwise.
  */
 public final class Compactor {
 
     /**
-     * A table of the target is never left alone if it is smaller than a full one divided by this.
-     * It is merged with others, so that small tables become fewer.
+     * A target table smaller than the full table size divided by this is rewritten even if the
+     * sources do not overlap it, which reduces the number of small tables.
      */
     private static final int LEFT_ALONE_FRACTION = 4;
 
@@ -54,16 +54,16 @@ public final class Compactor {
     /**
      * Executes a plan.
      *
-     * @param version the version that the plan was made for; runs may have been added at level 0
+     * @param version the version that the plan was made for; flushes may have added level 0 runs
      *     since
      * @param files the open files of that version
      * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest visible
      *     sequence number
      * @param nowMillis the time that the plan was made with, in milliseconds since the epoch
-     * @return null if there was nothing to do, or if the step was told to stop and has deleted what
-     *     it wrote
-     * @throws IOException if the device fails; the message names the tables if it failed to read
-     * @throws LogKVException.Corruption if a table that was read is damaged
+     * @return null if there was nothing to do, or if the step was cancelled and has deleted its
+     *     output
+     * @throws IOException on an I/O error; for a failed read, the message names the tables
+     * @throws LogKVException.Corruption if an input table is corrupt
      */
     public @Nullable Outcome execute(
             Plan plan,
@@ -155,7 +155,8 @@ public final class Compactor {
     }
 
     /**
-     * A plan's {@code nothingBelow} disregards the quarantine, which is taken into account here.
+     * Returns a retention factory that accounts for quarantined runs, which a plan's {@code
+     * nothingBelow} ignores.
      */
     private static Function<RangeDeletions, Retention> retention(
             Version version,
@@ -177,9 +178,9 @@ public final class Compactor {
     }
 
     /**
-     * Runs a step, and finds the cause if it fails.
+     * Runs a step, and diagnoses the cause if it fails.
      *
-     * @param retention makes the retention from the range deletions of all inputs
+     * @param retention creates the retention from the range tombstones of all inputs
      */
     private @Nullable Outcome step(
             StepInputs inputs,
@@ -214,10 +215,11 @@ public final class Compactor {
     }
 
     /**
-     * Tells damage from a bug: verifies the tables that a failed step has read. It opens them anew,
-     * because a table that this process has written is trusted in parts.
+     * Verifies the input tables of a failed step, to distinguish corruption from a bug. The tables
+     * are reopened, because parts of a table that this process wrote are trusted without
+     * verification.
      *
-     * @throws LogKVException.Corruption if one of them is damaged
+     * @throws LogKVException.Corruption if one of the tables is corrupt
      */
     private void verify(List<Long> numbers, Progress progress, RuntimeException failure) {
         try (Arena arena = Arena.ofShared()) {
@@ -282,8 +284,8 @@ public final class Compactor {
     }
 
     /**
-     * Marks the sources as being merged into the target, which is created if it is new; returns its
-     * id.
+     * Marks the source runs as being compacted into the target run, creates that run if it is new,
+     * and returns its id.
      */
     private long direct(StepEdit edit, List<Long> sources, Target target) {
         long into = target.run();

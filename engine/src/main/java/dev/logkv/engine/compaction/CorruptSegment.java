@@ -22,7 +22,7 @@ public final class CorruptSegment {
     private final long id;
     private final LogKVException.Corruption cause;
 
-    /** The keys of the corrupt values, by the offsets of the values. */
+    /** The keys of the corrupt values, by value offset. */
     private final Map<Long, BucketKey> values = new ConcurrentHashMap<>();
 
     /** The numbers of the corrupt tables whose values were verified. */
@@ -43,14 +43,17 @@ public final class CorruptSegment {
         return values.values().stream().distinct().sorted().toList();
     }
 
-    /** Returns those of the keys whose newest operation in these runs has a corrupt value. */
+    /** Returns the keys whose newest operation in the given runs has a corrupt value. */
     public List<BucketKey> currentKeys(RunLookup runs) {
         return keys().stream()
                 .filter(key -> runs.newest(key).filter(this::isCorrupt).isPresent())
                 .toList();
     }
 
-    /** Verifies, once, the values of a corrupt table, which cannot be rewritten to find them. */
+    /**
+     * Verifies, once per table, the values in this segment that a corrupt table points to. For an
+     * intact table, the rewrite does this.
+     */
     public void verifyValuesOf(TableMeta meta, CorruptTable table, OpenFiles files) {
         if (Relocation.bytesIn(Set.of(id), meta) > 0 && verifiedTables.add(meta.number())) {
             EntryCursor entries = table.intactEntries(meta.first());
@@ -78,7 +81,10 @@ public final class CorruptSegment {
         return segmentOf(operation) == id && values.containsKey(offsetOf(operation));
     }
 
-    /** Returns the id of the segment that an operation points into, if any. */
+    /**
+     * Returns the id of the segment that an operation points into, or {@link
+     * ValueOutput#NO_SEGMENT}.
+     */
     static long segmentOf(Operation operation) {
         return operation.isSeparated()
                 ? ValuePointer.segment(operation.bytes(), operation.valueOffset())

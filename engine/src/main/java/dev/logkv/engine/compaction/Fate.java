@@ -1,22 +1,22 @@
 package dev.logkv.engine.compaction;
 
-/** What becomes of an operation when a flush or a merge reads it, and why. */
+/** What a flush or compaction does with an input operation, and why. */
 public enum Fate {
-    /** Written as it is. */
+    /** Written unchanged. */
     KEPT,
 
-    /** Written as a tombstone: its value has expired, but it may hide something older. */
+    /** Written as a tombstone: its value has expired, but it may shadow an older version. */
     KEPT_AS_TOMBSTONE,
 
     /** Dropped: every reader that could see it sees a newer operation on its key. */
     SHADOWED,
 
-    /** Dropped: every reader that could see it sees a range deletion that hides it. */
+    /** Dropped: every reader that could see it sees a range tombstone that covers it. */
     COVERED,
 
-    /** Dropped: it is a tombstone with nothing left to hide. */
+    /** Dropped: it is a tombstone with no older version left to shadow. */
     DELETED,
 
-    /** Dropped: its value has expired, and it has nothing to hide. */
+    /** Dropped: its value has expired, and it shadows no older version. */
     EXPIRED
 }

@@ -6,51 +6,52 @@ import dev.logkv.engine.version.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where the tables of a flush end.
+ * Splits the output of a flush into tables. Not thread-safe.
  *
- * <p>Where the store has other tables on the same keys, they become small. Such a table will be
- * merged, and its space comes back only when it was read to its end. Elsewhere, as with keys that
- * only grow, it goes down to the bottom as it is. These become large, and about equal: a small one
- * at the end would be a burden for good.
+ * <p>Where the keys overlap existing tables, the output tables are small: compaction will rewrite
+ * them, and reclaims a table's space only after reading it to the end. Elsewhere, for example with
+ * ascending keys, trivial moves take the tables to the bottom level unchanged. Those tables are
+ * large and about equal in size, because a small last table would stay small permanently.
  */
 final class FlushDivision {
 
-    /** A table that will be merged has the size of a full one divided by this. */
+    /** A table that overlaps existing tables has the full table size divided by this. */
     private static final int PARTS = 4;
 
-    /** Tables do not become smaller than this because they will be merged, in bytes. */
+    /** Lower limit, in bytes, of the reduced size for overlapping tables. */
     private static final int PART_BYTES_LEAST = 16 << 10;
 
     private final Version version;
     private final Retention retention;
     private final long tableBytes;
 
-    /** The size at which a table that will be merged ends. */
+    /** The size at which a table ends if it overlaps existing tables. */
     private final long partBytes;
 
-    /** About how many bytes there are from the beginning of the present table on. */
+    /** Estimated bytes left to flush, including the current table. */
     private long leftBytes;
 
-    /** The size at which the present table ends in any case. */
+    /** The size at which the current table ends regardless of overlap. */
     private long shareBytes;
 
-    /** The size at which to look whether it ends. */
+    /** The size at which to check next whether the current table ends. */
     private long nextLookBytes;
 
-    /** Where the present table begins, or null before the first operation. */
+    /** The first key of the current table, or null before the first operation. */
     private @Nullable BucketKey first;
 
     /**
-     * @param version with the other tables
-     * @param retention what the flush asks what to keep
-     * @param logBytes how many bytes the log has for what is flushed
+     * @param version the version with the existing tables
+     * @param retention the flush's retention
+     * @param logBytes size in the log of the data to flush
      * @param tableBytes size of a full table
      */
     FlushDivision(Version version, Retention retention, long logBytes, long tableBytes) {
         this.version = version;
         this.retention = retention;
         this.tableBytes = tableBytes;
-        // A range deletion is divided with its tables. As a whole it can hide tables as a whole.
+        // Splitting tables also splits their range tombstones. An unsplit one is more likely to
+        // cover entire older tables.
         this.partBytes =
                 retention.hasRangeDeletions()
                         ? Long.MAX_VALUE
@@ -60,9 +61,9 @@ final class FlushDivision {
     }
 
     /**
-     * Returns the key of the next operation if the present table ends before it, or null.
+     * Returns the key of the next operation if the current table ends before it, or null.
      *
-     * @param bytes size of the present table
+     * @param bytes size of the current table
      */
     @Nullable BucketKey endBefore(Operation next, long bytes) {
         if (first == null) {
@@ -82,8 +83,8 @@ final class FlushDivision {
     }
 
     private void beginTable(@Nullable BucketKey key) {
-        // Tables take about as many bytes as the log for the same operations. If it has fewer,
-        // nobody knows how many are left.
+        // Operations take about as many bytes in tables as in the log. Once that estimate is used
+        // up, the remaining size is unknown.
         long share = leftBytes == 0 ? tableBytes : leftBytes / Math.ceilDiv(leftBytes, tableBytes);
         shareBytes = Math.max(share + share / 8, tableBytes / 2);
         nextLookBytes = Math.min(shareBytes, partBytes);

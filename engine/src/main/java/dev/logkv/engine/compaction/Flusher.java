@@ -17,33 +17,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the contents of a memtable as a new run of level 0, so that a restart no longer has to
- * read its segment of the log. Memtables are flushed one at a time, the oldest first. For engine
- * threads.
+ * Writes a memtable as a new sorted run at level 0, so that recovery no longer has to replay its
+ * log segment. Memtables are flushed one at a time, oldest first. Engine threads only.
  */
 public final class Flusher {
 
     private final TreeTools tools;
 
     /**
-     * A memtable and its segment of the log.
+     * A memtable to flush, and its log segment.
      *
-     * @param operations everything in the memtable; range deletions may be among it and are skipped
+     * @param operations all operations in the memtable; any range tombstones among them are skipped
      * @param segment id of the segment
-     * @param fileBytes length of the segment's file
-     * @param usedBytes how much of the file is used
-     * @param longBytes about how much of the file is taken by operations with long values that are
-     *     not shadowed
+     * @param fileBytes length of the segment file
+     * @param usedBytes bytes of the file that are in use
+     * @param longBytes estimated bytes of the file taken by unshadowed operations with large values
      */
     public record Source(
             EntryCursor operations, long segment, long fileBytes, long usedBytes, long longBytes) {
 
         /**
-         * The segment is kept for its long values if they take at least this fraction of its file.
+         * The segment is kept as a value segment if large values take at least this fraction of its
+         * file.
          */
         private static final double DENSE = 0.6;
 
-        /** Returns whether long values stay in the segment. */
+        /** Returns whether large values stay in the segment. */
         public boolean isDense() {
             return longBytes >= DENSE * fileBytes;
         }
@@ -54,15 +53,15 @@ public final class Flusher {
     }
 
     /**
-     * Writes one memtable. Long values stay in their segment if it is dense; it must then be
-     * durable before the edit is installed. Otherwise they are moved to new segments.
+     * Flushes one memtable. If the segment is dense, large values stay in it, and it must be
+     * durable before the edit is installed. Otherwise they are copied to new value segments.
      *
-     * @param version what the store has in tables; runs may have been merged since
-     * @param retention a new one, with the range deletions of the memtable
-     * @param anchor where the log begins after the flush
-     * @param nowMillis the time, in milliseconds since the epoch
-     * @return null if the flush was told to stop and has deleted what it wrote
-     * @throws IOException if the device fails, also while the log is read
+     * @param version the store's tables; compactions may have changed them since
+     * @param retention an unused retention with the memtable's range tombstones
+     * @param anchor the start of the log after the flush
+     * @param nowMillis the current time, in milliseconds since the epoch
+     * @return null if the flush was cancelled and has deleted its output
+     * @throws IOException on an I/O error, including a failed read of the log
      */
     public @Nullable Outcome flush(
             Source source,

@@ -6,32 +6,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which upper levels have so many runs that they must be merged, and how far merges are
- * behind.
+ * Compaction triggers and compaction debt: decides when an upper level has enough runs to be
+ * compacted, and measures how far compaction is behind.
  *
- * <p>While somebody writes, a full level waits for a round into the bottom if it will have enough
- * for that before it has twice the runs that make it full. If it were merged into the next level,
- * all of it would be written once more. That takes time from the rounds, and as long as level 1 has
- * runs, those of level 0 must go the same way.
+ * <p>Under write load, a full level waits for a round into the bottom level if it will be large
+ * enough for one before it reaches twice the trigger count ({@link TreeShape#runsPerLevel()}).
+ * Compacting it into the next level instead would write all its data one more time. That takes time
+ * from the bottom rounds, and while level 1 has runs, those of level 0 must pass through it too.
  */
 final class Fullness {
 
-    /** While somebody writes, a level may hold this many times the runs that make it full. */
+    /** Under write load, a level may have this many times the trigger count of runs. */
     private static final int USUAL = 2;
 
     /**
-     * A full level goes into the bottom at once if it has this many times what is enough: the
-     * larger it is, the fewer bytes of the bottom are written for each of its own.
+     * A full level is compacted into the bottom level immediately if it has this many times the
+     * size that makes such a round worthwhile. The larger the level, the lower the write
+     * amplification.
      */
     private static final double PLENTY = 1.5;
 
     /**
-     * The upper levels may hold this many times what the bottom holds. Nearly all of that may be
-     * dead, and the more there is, the longer a round takes.
+     * The upper levels may be this many times the size of the bottom level without debt. Nearly all
+     * of that may be garbage, and more of it makes a round take longer.
      */
     private static final double ABOVE_BOTTOM = 1.5;
 
-    /** If the upper levels hold twice as much as they may, this is the debt. */
+    /** The debt when the upper levels are twice their allowed size. */
     private static final int DEBT_OF_SPACE = 2;
 
     private final TreeShape shape;
@@ -40,7 +41,7 @@ final class Fullness {
         this.shape = shape;
     }
 
-    /** Returns whether a level must be merged now. */
+    /** Returns whether a level must be compacted now. */
     boolean isFull(Tree tree, int level, PickerInput input) {
         List<Run> waiting = waiting(tree, level);
         return waiting.size() >= shape.runsPerLevel()
@@ -51,8 +52,8 @@ final class Fullness {
     }
 
     /**
-     * Returns whether level 0 holds so much that it need not be full: a bulk load is one run, and
-     * there may be few others for long.
+     * Returns whether level 0 is large enough to compact regardless of its run count. A bulk load
+     * is a single run, and few others may follow for a long time.
      */
     boolean isLarge(Tree tree) {
         List<Run> waiting = waiting(tree, 0);
@@ -60,13 +61,19 @@ final class Fullness {
                 && isPlenty(waiting, tree.bottom());
     }
 
-    /** Returns whether a level will not go into the bottom alone, because others are before it. */
+    /**
+     * Returns whether runs waiting in lower levels keep level 0 from going directly to the bottom
+     * level.
+     */
     private static boolean isHeldUp(Tree tree, int level) {
         return level == 0
                 && tree.upper().stream().anyMatch(run -> run.level() > 0 && run.into() == 0);
     }
 
-    /** Returns whether these runs, and others like them, will be enough for the bottom in time. */
+    /**
+     * Returns whether a level that keeps receiving runs of this average size will justify a bottom
+     * round before it reaches its run limit.
+     */
     private boolean isSoonEnough(List<Run> waiting, @Nullable Run bottom) {
         long bytes = Payoff.bytesOf(waiting);
         return bottom != null
@@ -74,7 +81,10 @@ final class Fullness {
                 && Payoff.isEnoughUnderLoad(bytes / waiting.size() * usualRuns(), bottom);
     }
 
-    /** Returns whether these runs are so much more than enough that waiting would gain little. */
+    /**
+     * Returns whether these runs exceed the size needed for a bottom round so far that waiting
+     * would gain little.
+     */
     private static boolean isPlenty(List<Run> waiting, @Nullable Run bottom) {
         return Payoff.isEnoughUnderLoad((long) (Payoff.bytesOf(waiting) / PLENTY), bottom);
     }
@@ -92,8 +102,9 @@ final class Fullness {
     }
 
     /**
-     * Returns what is owed for the size of the upper levels. They may always hold twice the runs
-     * that make level 0 full, however large those are: nothing may be there to merge before that.
+     * Returns the debt due to the size of the upper levels. They may always contain twice the
+     * trigger count of level 0 runs, however large those are, because no compaction may be due
+     * before that.
      */
     private double debtOfSpace(List<Run> runs) {
         double upper = 0;
@@ -111,7 +122,7 @@ final class Fullness {
         return Math.max(0, DEBT_OF_SPACE * (upper - usual) / usual);
     }
 
-    /** Returns the runs of a level that are not on their way down yet. */
+    /** Returns the runs of a level that are not part of a round. */
     private static List<Run> waiting(Tree tree, int level) {
         return tree.complete(level).stream().filter(run -> run.into() == 0).toList();
     }

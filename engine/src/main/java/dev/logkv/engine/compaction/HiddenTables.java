@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * Finds the tables of which nobody can see anything any more, because a range deletion in a newer
- * run covers them as a whole. They can go at once. A merge needs free space before it gives any
- * back, and this does not: so deleting a range or a bucket helps on a device that is full.
+ * Finds tables that no reader can see, because a range tombstone in a newer run covers them
+ * entirely. They can be dropped without a compaction. A compaction needs free space before it
+ * reclaims any, and a drop does not, so deleting a range or a bucket frees space even on a full
+ * disk.
  */
 public final class HiddenTables {
 
@@ -44,7 +45,10 @@ public final class HiddenTables {
         return List.copyOf(hidden);
     }
 
-    /** Of a table that cannot be read there are none: whoever needs it will say so. */
+    /**
+     * Returns a table's range tombstones, or none if it is unreadable. The read or compaction that
+     * needs the table reports the error.
+     */
     static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
         try {
             return new TableInput(run.id(), table, tables.apply(table.number())).rangeDeletions();

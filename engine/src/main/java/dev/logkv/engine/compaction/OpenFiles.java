@@ -3,12 +3,12 @@ package dev.logkv.engine.compaction;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
 
-/** The files of a version, open for reading. */
+/** The tables and value segments of a version, open for reading. */
 public interface OpenFiles {
 
-    /** Returns the table with a number. */
+    /** Returns the table with the given number. */
     Table table(long number);
 
-    /** Returns the segment with an id. */
+    /** Returns the value segment with the given id. */
     ValueSegment segment(long id);
 }

@@ -6,14 +6,13 @@ import dev.logkv.engine.version.VersionChange;
 import java.util.List;
 
 /**
- * The result of a flush or of a step of compaction. The new files are forced to the device, but the
- * directory must be synced before the edit is installed. If the edit is not installed, the files
- * must be deleted.
+ * The result of a flush or a compaction step: a version edit and the files that it adds. The files
+ * are already synced, but the directory must be synced before the edit is installed. If the edit is
+ * not installed, the files must be deleted.
  *
- * @param edit leads to the new version
- * @param tables the new tables, in the order of their keys; none if tables were only moved or
- *     dropped
- * @param segments the new segments that values were moved into
+ * @param edit the edit that produces the new version
+ * @param tables the new tables, in key order; empty if tables were only moved or dropped
+ * @param segments the new value segments
  */
 public record Outcome(Edit edit, List<TableMeta> tables, List<VersionChange.AddSegment> segments) {
 

@@ -6,35 +6,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates whether it pays to merge upper runs into the bottom. Such a merge rewrites the bottom,
- * however little goes into it.
+ * The cost model for compacting upper runs into the bottom level. Such a compaction rewrites the
+ * bottom level however small its input is, so it must have enough input, or reclaim enough space,
+ * to be worthwhile.
  */
 final class Payoff {
 
     /**
-     * Under load a merge pays if the upper levels have at least this fraction of the bottom's size.
-     * Each of their bytes then costs about one and a half bytes of the bottom.
+     * Under write load, the upper levels must have at least this fraction of the bottom level's
+     * size. Each of their bytes then causes about 1.5 bytes of the bottom level to be rewritten.
      */
     private static final double UNDER_LOAD = 0.65;
 
-    /** The same fraction when nobody writes. Under load it is never lower than this. */
+    /** The same fraction for an idle store, and the lower limit of the fraction under load. */
     private static final double AT_REST = 0.15;
 
     /**
-     * When nobody writes, the upper tables must have at least this fraction of the bottom's size,
-     * however many values lie outside the tables.
+     * In an idle store, the upper tables must have at least this fraction of the bottom level's
+     * size, however many bytes their separated values take.
      */
     private static final double LEAST = 0.02;
 
     /**
-     * It pays to find out which values are dead if those of the upper levels take at least this
-     * fraction of what those of the bottom take.
+     * A round to discover dead values is worthwhile if the upper levels point to at least this
+     * fraction of the value bytes that the bottom level points to.
      */
     private static final double VALUES_TOLD = 0.4;
 
     /**
-     * For that, the values must also be this many times as large as the tables, which are all
-     * rewritten.
+     * For such a round, the values must also be this many times as large as the tables, which are
+     * all rewritten.
      */
     private static final int VALUES_OF_TABLES = 8;
 
@@ -59,15 +60,15 @@ final class Payoff {
     }
 
     /**
-     * Returns whether a merge pays while others write. The larger the part of the bottom that is
-     * values outside its tables, the sooner it does, within limits. Those values are not rewritten,
-     * and the dead ones take space until a merge finds them.
+     * Returns whether a compaction is worthwhile under write load. The threshold falls, down to a
+     * limit, as more of the bottom level's data is in the value log. Those values are not
+     * rewritten, and dead ones take space until a compaction discovers them.
      */
     static boolean isEnoughUnderLoad(List<Run> sources, @Nullable Run bottom) {
         return isEnoughUnderLoad(bytesOf(sources), bottom);
     }
 
-    /** See {@link #isEnoughUnderLoad(List, Run)}, for so many bytes of sources. */
+    /** Like {@link #isEnoughUnderLoad(List, Run)}, given the total size of the sources. */
     static boolean isEnoughUnderLoad(long bytes, @Nullable Run bottom) {
         if (bottom == null) {
             return true;
@@ -78,9 +79,9 @@ final class Payoff {
     }
 
     /**
-     * Returns whether a merge pays when nobody writes, or when space is short. The values of the
-     * sources count too, because as much may turn out to be dead below. So does what the deletions
-     * of the sources hide, though deletions take next to no space.
+     * Returns whether a compaction is worthwhile when the store is idle or disk space is low. The
+     * sources' separated values count too, because they may replace as many bytes below. So does
+     * the data that their tombstones delete, although tombstones take almost no space.
      */
     static boolean isEnoughAtRest(List<Run> sources, @Nullable Run bottom) {
         if (bottom == null) {
@@ -93,8 +94,8 @@ final class Payoff {
     }
 
     /**
-     * Returns whether a round into the bottom would write little, and could find many dead values
-     * outside the tables. Until it does, they take space and nobody knows.
+     * Returns whether a round into the bottom level would write little and could discover many dead
+     * values in the value log. Until such a round, those values count as live and take space.
      */
     static boolean isToldWhatIsDead(List<Run> sources, @Nullable Run bottom) {
         if (bottom == null || sources.isEmpty()) {
@@ -106,8 +107,8 @@ final class Payoff {
     }
 
     /**
-     * Returns how much space a merge can free at most: as if each newer entry replaced an older one
-     * of the same size.
+     * Returns an upper estimate of the bytes that a compaction reclaims, assuming that each newer
+     * entry replaces an older one of the same size.
      */
     static long bytesBack(List<Run> sources, @Nullable Run bottom) {
         return bottom == null
@@ -117,7 +118,9 @@ final class Payoff {
                         bytesOf(sources) + valuesOf(sources) + deletedBytes(sources, bottom));
     }
 
-    /** Returns about how much of the bottom the deletions of newer runs hide, at most. */
+    /**
+     * Returns an upper estimate of the bottom level's bytes that tombstones in newer runs delete.
+     */
     private static long deletedBytes(List<Run> sources, Run bottom) {
         long all = bottom.liveBytes() + bottom.valueBytes();
         long perEntry = all / Math.max(1, bottom.entries());

@@ -15,49 +15,56 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the next step of compaction: a pure function of the version and the {@link PickerInput}.
- * If it is called again after every step, it comes to a version with nothing left to do.
+ * The compaction picker: chooses the next step as a pure function of the version and the {@link
+ * PickerInput}. Calling it again after every step eventually reaches a version with no work left.
  *
- * <p><b>Lazy leveling</b> (Dayan and Idreos, "Dostoevsky", SIGMOD 2018): an upper level collects a
- * few runs, which are then merged into one new run a level down. The bottom is a single run and
- * holds nearly all of the store. So a scan, or a read of old keys, meets one run and not several,
- * and shadowed entries take little space. New entries are written only about once for each level on
- * their way down. A merge into the bottom rewrites all of it, however little goes into it. So the
- * upper levels go there only when they hold enough together for that to pay. When nobody writes,
- * the cost disturbs nobody, and much less is enough. A small store that is scanned much is kept in
- * one run.
+ * <p><b>Lazy leveling</b> (Dayan and Idreos, "Dostoevsky", SIGMOD 2018): the upper levels are
+ * tiered. Each collects a few sorted runs, which are then compacted into one new run in the next
+ * level, so an entry is written about once per level. The bottom level is a single run with nearly
+ * all of the data. A scan or a read of old keys therefore meets one run rather than several, and
+ * space amplification is low. A compaction into the bottom level rewrites all of it, however small
+ * the input, so it starts only when the upper levels together are large enough ({@link Payoff}). In
+ * an idle store, it competes with no writes and the threshold is much lower. A small store with
+ * frequent scans is kept in one run.
  *
- * <p><b>Rounds.</b> A round is a whole merge, from its first step to its last. The first step marks
- * the sources, and the later steps go on with the same ones. Runs that are added meanwhile lie
- * above them and wait. A full level waits only if the next round will be worth it ({@link
- * Fullness}), because readers pay for each of its runs, and a round into the bottom may take long.
- * Its runs are merged one level down even if some of them are already in a round into the bottom.
- * They leave that round, which goes on with the sources that it has left. So every operation stays
- * above the older ones on its key.
+ * <p><b>Rounds.</b> A round is one complete compaction, from its first step to its last. The first
+ * step marks the source runs, and later steps continue with the same ones. Runs added in the
+ * meantime stay above them and wait. A full level waits only if the next round will be worth it
+ * ({@link Fullness}), because each run adds read amplification and a round into the bottom level
+ * may take long. Otherwise its runs are compacted one level down, even if some are already sources
+ * of a bottom round. Those leave that round, which continues with its remaining sources. Every
+ * operation thus stays above the older operations on its key.
  *
- * <p><b>Tables that need not be read.</b> A table that overlaps nothing in its round moves down as
- * it is, so entries that were written in the order of their keys are never written again. A table
- * is dropped if everything in it has expired and it hides nothing below.
+ * <p><b>Trivial moves and drops.</b> A table that overlaps nothing else in its round moves down
+ * without being rewritten, so entries written in key order are never rewritten. A table is dropped
+ * unread if all its entries have expired and it overlaps no older table.
  *
- * <p><b>There is always an end.</b> A move or a merge brings operations further down. A table is
- * rewritten in its place only if nothing will be left to remove from it afterwards.
+ * <p><b>Termination.</b> Every move or compaction step takes operations further down. A table is
+ * rewritten in place only if the result will have nothing left to remove.
  */
 public final class Picker {
 
-    /** Under load a table of the bottom is rewritten if at least this fraction of it is dead. */
+    /**
+     * Under write load, a bottom-level table is rewritten if at least this fraction of it is
+     * garbage.
+     */
     private static final double WASTE_UNDER_LOAD = 0.3;
 
     /**
-     * The same fraction when nobody writes. A table with as much waste does not move to the bottom.
+     * The same fraction for an idle store. A table with this much garbage is not trivially moved to
+     * the bottom level.
      */
     private static final double WASTE_WHEN_IDLE = 0.1;
 
     /**
-     * A table is not moved but merged with others if it is smaller than a full one divided by this.
+     * A table smaller than the full table size divided by this is compacted with others, not moved.
      */
     private static final int MOVED_FRACTION = 8;
 
-    /** How many bytes of values one step moves at most, in full tables. */
+    /**
+     * Limit on the value bytes that one table rewrite relocates, as a multiple of the full table
+     * size.
+     */
     private static final int VALUES_OF_STEP_TABLES = 4;
 
     /** Returned by {@link #nextExpiryMillis} if nothing expires. */
@@ -97,7 +104,7 @@ public final class Picker {
         return round != null && rewrite instanceof Plan.Nothing ? new Plan.AwaitSpace() : rewrite;
     }
 
-    /** Returns whether nothing is left to do of the moment's backlog. */
+    /** Returns whether the input's backlog is fully compacted. */
     public boolean isSettled(Version version, PickerInput input) {
         Tree tree = new Tree(version);
         Run bottom = tree.bottom();
@@ -115,9 +122,9 @@ public final class Picker {
     }
 
     /**
-     * Returns the next step of a round, or null if there is no space for it. If only the space for
-     * moving values out of their segments is missing, they stay there. The step may still find that
-     * all values of a segment are dead.
+     * Returns the next step of a round, or null if there is no disk space for it. If space is
+     * lacking only for value relocation, the step runs without it. It may still discover that all
+     * values of a segment are dead.
      */
     private @Nullable Plan possibleStep(
             Version version, Tree tree, Round round, PickerInput input) {
@@ -146,9 +153,9 @@ public final class Picker {
     }
 
     /**
-     * Returns a step of another round if there is no space for the chosen one, or null. Rounds
-     * under way come first, because a round gives space back only at its end. Otherwise as many of
-     * the oldest runs above the bottom as fit are merged into it.
+     * Returns a step of another round, or null; used when there is no space for the chosen round.
+     * Rounds in progress come first, because a round reclaims space only at its end. Otherwise, as
+     * many of the oldest upper runs as fit are compacted into the bottom level.
      */
     private @Nullable Plan otherRound(Version version, Tree tree, PickerInput input) {
         for (Round round : tree.underWay()) {
@@ -172,8 +179,8 @@ public final class Picker {
     }
 
     /**
-     * Returns when the next table will have expired far enough to be worth a step, in milliseconds
-     * since the epoch; {@link #NEVER} if there is no such table.
+     * Returns the next time at which enough of some table will have expired to justify a step, in
+     * milliseconds since the epoch, or {@link #NEVER} if there is no such table.
      */
     public static long nextExpiryMillis(Version version, long nowMillis) {
         return version.runs().stream()
@@ -184,10 +191,10 @@ public final class Picker {
     }
 
     /**
-     * Returns how far compaction has fallen behind: 0 while no level has more than twice the runs
-     * that make it full, 1 at twice as many again, and so on. It is also higher than 0 if all upper
-     * levels are much larger than the bottom. Runs on their way down count too. The higher it is,
-     * the more are writers to be slowed.
+     * Returns the compaction debt, which determines how much writers are throttled. It is 0 while
+     * no level has more than twice {@link TreeShape#runsPerLevel()} runs, 1 at four times that
+     * number, and so on. It is also above 0 if the upper levels together are much larger than the
+     * bottom level. Runs that are being compacted count too.
      */
     public double debt(Version version) {
         return fullness.debt(version);
@@ -202,7 +209,7 @@ public final class Picker {
         return underWay.isEmpty() ? settle(tree, input) : underWay.getFirst();
     }
 
-    /** Returns a round for the uppermost full level that can have one now, or null. */
+    /** Returns a round for the topmost full level that can be compacted now, or null. */
     private @Nullable Round fullLevel(Tree tree, PickerInput input) {
         for (int level = 0; level < Version.BOTTOM; level++) {
             if (fullness.isFull(tree, level, input)) {
@@ -216,9 +223,9 @@ public final class Picker {
     }
 
     /**
-     * Returns the round for a full level: the one that it is already in, or a new one into the
-     * bottom, or a new one into the next level. Null for the last upper level while another round
-     * is in its way.
+     * Returns the round for a full level: the one that it is already part of, a new one into the
+     * bottom level, or a new one into the next level. Returns null for the last upper level while
+     * another round blocks it.
      */
     private @Nullable Round roundOf(Tree tree, int level, PickerInput input) {
         List<Run> runs = tree.complete(level);
@@ -234,7 +241,10 @@ public final class Picker {
         return last ? null : new Round(runs, new Target(Target.NEW_RUN, level + 1));
     }
 
-    /** Returns the round that some of these runs are already in, unless it goes into the bottom. */
+    /**
+     * Returns the round in progress that includes some of these runs, unless its target is the
+     * bottom level.
+     */
     private static Optional<Round> underWayAbove(Tree tree, List<Run> runs) {
         return tree.underWay().stream()
                 .filter(round -> round.target().level() != Version.BOTTOM)
@@ -242,14 +252,15 @@ public final class Picker {
                 .findFirst();
     }
 
-    /** Returns whether all runs of a level are among those that can go into the bottom now. */
+    /** Returns whether all runs of a level can be compacted into the bottom level now. */
     private static boolean mayGoToBottom(Tree tree, List<Run> runs, List<Run> toBottom) {
         return toBottom.containsAll(runs) && !tree.isBottomBusy();
     }
 
     /**
-     * Returns whether it pays to merge a full level straight into the bottom. For level 0 the
-     * levels between must be empty too, because a long round must not hold it up.
+     * Returns whether compacting a full level directly into the bottom level is worthwhile. For
+     * level 0, the levels in between must also be empty, because a long round must not block level
+     * 0.
      */
     private static boolean pays(int level, List<Run> sources, Tree tree, PickerInput input) {
         return (level > 0 || sources.stream().allMatch(run -> run.level() == 0))
@@ -262,7 +273,7 @@ public final class Picker {
                 : Payoff.isEnoughUnderLoad(sources, tree.bottom());
     }
 
-    /** Returns a round into the bottom that was asked for or is worth its cost, or null. */
+    /** Returns a round into the bottom level that was requested or is worth its cost, or null. */
     private @Nullable Round settle(Tree tree, PickerInput input) {
         List<Run> asked = asked(tree, input.backlog());
         if (!asked.isEmpty()) {
@@ -286,8 +297,8 @@ public final class Picker {
     }
 
     /**
-     * Returns the runs to merge into the bottom for a backlog: its newest run that can go there,
-     * and all older ones.
+     * Returns the runs to compact into the bottom level for a backlog: its newest eligible run and
+     * all older upper runs.
      */
     private static List<Run> asked(Tree tree, Backlog backlog) {
         List<Run> sources = tree.aboveBottom(0);
@@ -356,10 +367,10 @@ public final class Picker {
     }
 
     /**
-     * Chooses a table of the bottom to rewrite: the one with the most waste, or else the one with
-     * the most values in segments that are to be emptied.
+     * Chooses a bottom-level table to rewrite: the one with the most garbage, or else the one with
+     * the most value bytes in segments that are due for relocation.
      *
-     * @param spaceIsAwaited whether a round cannot go on for lack of space
+     * @param spaceIsAwaited whether a round is blocked by lack of disk space
      */
     private Plan rewrite(Version version, Tree tree, PickerInput input, boolean spaceIsAwaited) {
         Run bottom = tree.bottom();

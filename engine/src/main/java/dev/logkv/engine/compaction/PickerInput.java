@@ -1,16 +1,16 @@
 package dev.logkv.engine.compaction;
 
 /**
- * What the picker needs to know besides the version.
+ * The state, other than the version, on which the {@link Picker} bases its choice.
  *
  * @param oldestSnapshot sequence number of the oldest snapshot, or the newest visible sequence
  *     number if there is no snapshot
- * @param nowMillis the time, in milliseconds since the epoch
- * @param idle whether to tidy up more than usual: because nobody writes, or because space is short
- * @param backlog the work that somebody asked for, to be done whatever it costs
- * @param freeBytes how much space is free for tables
- * @param wantedBytes how much more space a refused writer needs, or 0
- * @param scans about how many scans the store serves between two flushes
+ * @param nowMillis the current time, in milliseconds since the epoch
+ * @param idle whether to compact more eagerly, because the store is idle or disk space is low
+ * @param backlog the scope of a manual compaction, which is compacted regardless of cost
+ * @param freeBytes disk space available for tables
+ * @param wantedBytes additional disk space that a blocked writer needs, or 0
+ * @param scans estimated number of scans between two flushes
  */
 public record PickerInput(
         long oldestSnapshot,

@@ -3,59 +3,61 @@ package dev.logkv.engine.compaction;
 import java.util.List;
 import java.util.Set;
 
-/** A step of compaction, as the {@link Picker} chooses it. */
+/** One compaction step, as chosen by the {@link Picker}. */
 public sealed interface Plan {
 
-    /** There is nothing to do at present. */
+    /** No compaction is needed now. */
     record Nothing() implements Plan {}
 
-    /** There is something to do, but no space on the device for it. */
+    /** A compaction is needed, but there is not enough disk space for it. */
     record AwaitSpace() implements Plan {}
 
     /**
-     * Moves tables down without reading them, because they overlap nothing on their way.
+     * A trivial move: moves tables to the target run without reading them, because they overlap no
+     * other run of the round.
      *
-     * @param sources ids of the neighbouring runs that are being merged into the target from now on
+     * @param sources ids of the adjacent runs that are from now on marked as being compacted into
+     *     the target
      */
     record Move(List<Long> sources, List<TableOfRun> tables, Target target) implements Plan {}
 
     /**
-     * Drops tables without reading them: those in which everything has expired and that hide
-     * nothing below, and {@link HiddenTables}.
+     * Drops tables without reading them: fully expired tables that overlap no older table, and
+     * {@link HiddenTables}.
      */
     record Drop(List<TableOfRun> tables) implements Plan {}
 
     /**
-     * Does one step of a merge. It reads the sources from their first remaining key on, and what
-     * the target holds on the same keys, until enough was written.
+     * One step of a round. It merges the sources, from their first remaining key, with the
+     * overlapping part of the target, until it reaches its size limit.
      *
-     * @param sources ids of neighbouring runs, the newest first
-     * @param target what they are merged into; it lies directly below them
-     * @param nothingBelow whether no run below the target has anything on these keys
-     * @param leaving ids of the segments that values are moved out of
+     * @param sources ids of adjacent runs, newest first
+     * @param target the output run, directly below the sources
+     * @param nothingBelow whether no run below the target overlaps these keys
+     * @param leaving ids of the segments to relocate values from
      */
     record Merge(List<Long> sources, Target target, boolean nothingBelow, Set<Long> leaving)
             implements Plan {
 
-        /** Returns the same step without moving any values. */
+        /** Returns the same step without value relocation. */
         Merge leavingNothing() {
             return new Merge(sources, target, nothingBelow, Set.of());
         }
     }
 
     /**
-     * Rewrites one table in its place, to get rid of what is dead in it or in the segments that it
-     * points to. No run below has anything on its keys.
+     * Rewrites one table in place, to remove garbage from it or from the value segments that it
+     * points to. No run below overlaps its keys.
      *
-     * @param leaving ids of the segments that values are moved out of
+     * @param leaving ids of the segments to relocate values from
      */
     record Rewrite(TableOfRun table, Set<Long> leaving) implements Plan {}
 
     /**
-     * The run that tables are moved or merged into.
+     * The run that tables are moved or compacted into.
      *
      * @param run id of the run, or {@link #NEW_RUN}
-     * @param level its level
+     * @param level level of the run
      */
     record Target(long run, int level) {
         public static final long NEW_RUN = 0;

@@ -3,18 +3,18 @@ package dev.logkv.engine.compaction;
 import java.util.function.BooleanSupplier;
 
 /**
- * Connects a flush or a step of a merge with its caller, who can stop it and learns how much it
- * wrote. For a single flush or step, and for the thread that runs it.
+ * Lets the caller of a flush or compaction step cancel it and learn how many bytes it wrote. An
+ * instance serves one flush or step, on the thread that runs it.
  */
 public final class Progress {
 
     /**
-     * How many operations pass between two looks at whether to stop: few enough that nobody waits
-     * long, many enough that looking costs nothing.
+     * Operations between cancellation checks: few enough to stop promptly, and enough to make the
+     * checks negligible.
      */
     private static final int OPERATIONS_BETWEEN = 256;
 
-    /** Returns a progress that never stops. */
+    /** Returns a progress that is never cancelled. */
     public static Progress free() {
         return new Progress(() -> false);
     }
@@ -24,15 +24,15 @@ public final class Progress {
     private long writtenBytes;
 
     /**
-     * @param stopped asked now and then whether to stop and delete what was written
+     * @param stopped polled periodically; true cancels the work, which then deletes its output
      */
     public Progress(BooleanSupplier stopped) {
         this.stopped = stopped;
     }
 
     /**
-     * Returns how many bytes were written, whether or not they are still there: how much space the
-     * work has needed. After a failure, about as much is free again.
+     * Returns the bytes written, including output that has since been deleted. This is the disk
+     * space that the work needed; after a failure, about as much is free again.
      */
     public long writtenBytes() {
         return writtenBytes;
@@ -42,12 +42,12 @@ public final class Progress {
         this.writtenBytes = writtenBytes;
     }
 
-    /** Returns whether to stop, for use where no operations are counted. */
+    /** Returns whether the work is cancelled. For code that does not count operations. */
     boolean isStopped() {
         return stopped.getAsBoolean();
     }
 
-    /** Counts an operation and returns whether to go on. */
+    /** Counts an operation and returns whether to continue. */
     boolean goesOn() {
         return ++operations % OPERATIONS_BETWEEN != 0 || !stopped.getAsBoolean();
     }

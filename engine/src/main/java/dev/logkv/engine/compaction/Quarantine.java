@@ -16,19 +16,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arranges the runs so that compaction never reads a corrupt table. Pure functions of a version.
+ * Isolates corrupt tables below the rest of the LSM tree, so that compaction never reads them. All
+ * methods are pure functions of a version.
  *
- * <p>A corrupt table must stay above the older tables that it overlaps, and so must those. Together
- * they move to {@link #LEVEL}, in their order. All other tables are newer or on other keys, so they
- * can stay above and form a tree of their own, whose bottom is {@link #ACTIVE_BOTTOM}. The order of
- * the operations on each key never changes, so the result is an ordinary version for every reader.
+ * <p>A corrupt table must stay above the older tables that it overlaps, and so must those in turn.
+ * Together they move to {@link #LEVEL}, keeping their order. All other tables are newer or cover
+ * other keys, so they can stay above and form a separate tree whose bottom level is {@link
+ * #ACTIVE_BOTTOM}. The order of the operations on each key never changes, so readers see an
+ * ordinary version.
  */
 public final class Quarantine {
 
     /** The level of quarantined runs; no run is below it. On disk: never renumber. */
     private static final int LEVEL = Version.BOTTOM - 1;
 
-    /** The level that stands in for the bottom above a quarantine. On disk: never renumber. */
+    /**
+     * The level that acts as the bottom level while there is a quarantine. On disk: never renumber.
+     */
     private static final int ACTIVE_BOTTOM = LEVEL - 1;
 
     /** The level of runs that must be compacted into the bottom after a quarantine has shrunk. */
@@ -63,9 +67,9 @@ public final class Quarantine {
     }
 
     /**
-     * Returns the edit that quarantines what these corrupt tables require and releases the rest, or
-     * null if the version is arranged that way. It ends the rounds under way, whose finished steps
-     * are kept.
+     * Returns the edit that quarantines these corrupt tables with the tables that must stay below
+     * them, and releases all others. Returns null if the version is already arranged that way. The
+     * edit cancels the rounds in progress; their completed steps are kept.
      */
     public static @Nullable Outcome arrange(Version version, Set<Long> corrupt, TreeTools tools) {
         if (corrupt.isEmpty() && bottomLevel(version) == Version.BOTTOM) {
@@ -126,7 +130,7 @@ public final class Quarantine {
      * Adds each table of a run to the oldest run that it can join without passing a table that it
      * overlaps, so that little is left to compact.
      *
-     * @param older the oldest first
+     * @param older the runs to add to, oldest first
      */
     private static void sink(Run run, List<Run> older) {
         SortedMap<Integer, List<TableMeta>> byIndex = new TreeMap<>();

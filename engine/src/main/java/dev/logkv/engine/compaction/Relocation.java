@@ -11,42 +11,45 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the segments that values are moved out of, so that the segments can be deleted: a pure
- * function of the version.
+ * The policy for value-log garbage collection: chooses the segments whose live values are
+ * relocated, so that the segments can be deleted. A pure function of the version.
  *
- * <p>Moving costs what is alive in a segment and gives back what is dead, so the deadest segments
- * go first. A merge into the bottom writes its tables again anyway. So it also moves the values
- * that it meets in segments that are mostly dead. If that is not enough, tables are rewritten only
- * to empty segments: see {@link #toBound}.
+ * <p>Relocation costs a segment's live bytes and reclaims its dead bytes, so the segments with the
+ * lowest live fraction go first. A compaction into the bottom level rewrites its tables anyway, so
+ * it also relocates the values that it meets in mostly dead segments. If that is not enough, tables
+ * are rewritten just to empty segments; see {@link #toBound}.
  */
 final class Relocation {
 
-    /** A merge moves values out of a segment if less than this fraction of it is alive. */
+    /**
+     * A compaction relocates a segment's values if less than this fraction of the segment is live.
+     */
     private static final double LIVE_MIN = 0.5;
 
     /**
-     * It also does if the segment is smaller than a full one divided by this, so that small
-     * segments become fewer.
+     * A compaction also relocates the values of a segment smaller than the full size divided by
+     * this, which reduces the number of small segments.
      */
     private static final int SMALL_FRACTION = 8;
 
     /**
-     * Segments are emptied if all together are more than this many times as large as what is alive.
+     * Space amplification of the value log (file bytes per live byte) above which segments are
+     * emptied.
      */
     private static final double BOUND = 1.3;
 
-    /** They are emptied until the rest is at most this many times as large. */
+    /** Space amplification at which emptying segments stops. */
     private static final double GOAL = 1.2;
 
-    /** Moved values take at most the free space divided by this. Merges need the rest. */
+    /** Relocated values take at most the free space divided by this. Compactions need the rest. */
     private static final int SPACE_PART = 2;
 
     private Relocation() {}
 
     /**
-     * Returns the segments that a merge into the bottom moves values out of.
+     * Returns the segments from which a compaction into the bottom level relocates values.
      *
-     * @param freeBytes how much space is free
+     * @param freeBytes free disk space
      */
     static Set<Long> inPassing(Version version, ValueSettings settings, long freeBytes) {
         Set<Long> leaving =
@@ -62,9 +65,9 @@ final class Relocation {
     }
 
     /**
-     * Returns those of some segments that can be emptied with the free space, the deadest first.
-     * What is alive in a segment is written elsewhere before the segment is deleted, and a round
-     * may come to its last value only at the end.
+     * Returns those of the given segments that can be emptied within the free space, preferring the
+     * lowest live fraction. A segment's live values are copied before it is deleted, and a round
+     * may not reach its last value until the end.
      */
     static Set<Long> within(long freeBytes, Version version, Set<Long> segments) {
         long left = freeBytes / SPACE_PART;
@@ -88,8 +91,8 @@ final class Relocation {
     }
 
     /**
-     * Returns the segments to empty so that all together are not much larger than what is alive;
-     * none if they are not.
+     * Returns the segments to empty to bring the value log's space amplification down to {@link
+     * #GOAL}, or none if it is within {@link #BOUND}.
      */
     static Set<Long> toBound(Version version) {
         long files = version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum();
@@ -113,9 +116,9 @@ final class Relocation {
     }
 
     /**
-     * Returns some of these segments: a table has at most {@code bytesMax} bytes in all of them
-     * together. But there is at least one if the table points into any. So a step ends soon and
-     * needs little space.
+     * Returns a subset of the segments in which a table references at most {@code bytesMax} bytes
+     * in total, but at least one segment if the table points into any. This keeps a step short and
+     * its space needs low.
      */
     static Set<Long> some(Set<Long> segments, TableMeta table, long bytesMax) {
         Set<Long> some = new HashSet<>();
@@ -130,7 +133,7 @@ final class Relocation {
         return Set.copyOf(some);
     }
 
-    /** Returns how many bytes of a table's operations are in some segments. */
+    /** Returns how many bytes a table references in the given segments. */
     static long bytesIn(Set<Long> segments, TableMeta table) {
         return segments.isEmpty()
                 ? 0

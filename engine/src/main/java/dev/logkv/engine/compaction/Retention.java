@@ -14,22 +14,23 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which operations a flush or a merge keeps: as few as possible, such that every snapshot
- * reads the same as before.
+ * Decides which operations a flush or compaction keeps: the fewest that leave the reads of every
+ * snapshot unchanged. It has the role of RocksDB's {@code CompactionIterator}.
  *
  * <p>A reader at a snapshot sees the newest operation on a key that is not newer than the snapshot,
- * unless it also sees a range deletion that hides this operation. Snapshots divide the sequence
- * numbers into {@link Stripes}. Of the operations on one key in one stripe, only the newest can
- * ever be seen, and not even that one if a range deletion of the same stripe covers it. Nobody sees
- * an expired value, but it must go on hiding what is older, so it becomes a tombstone.
+ * unless it also sees a range tombstone that covers this operation. Snapshots divide the sequence
+ * numbers into {@link Stripes}. Of the operations on one key in one stripe, only the newest can be
+ * visible, and not even that one if a range tombstone in the same stripe covers it. An expired
+ * value is invisible to all readers but must keep shadowing older versions, so it becomes a
+ * tombstone.
  *
- * <p>If nothing older lies below the output, a tombstone of the oldest stripe has nothing to hide
- * and is dropped. An operation of that stripe that is kept will always be the oldest on its key.
- * Its sequence number does not matter any more and is written as 0, which is shorter.
+ * <p>If there is no older data below the output, a tombstone in the oldest stripe shadows nothing
+ * and is dropped. An operation in that stripe that is kept will always be the oldest on its key.
+ * Its sequence number no longer matters and is written as 0, which encodes shorter.
  *
- * <p>Operations must arrive in internal order. Each is checked against the one before, because a
- * merge that reads anything twice or out of order must not go on. Deciding allocates nothing,
- * except above a {@link Quarantine}. For one thread.
+ * <p>Operations must arrive in internal order (keys ascending, then newest first). Each is checked
+ * against its predecessor, because a compaction that reads anything twice or out of order must
+ * fail. Deciding allocates nothing, except above a {@link Quarantine}. Not thread-safe.
  */
 public final class Retention {
 
@@ -41,8 +42,8 @@ public final class Retention {
     private final Tally tally = new Tally();
 
     /**
-     * A copy of the last operation's key, whose own bytes may be gone when the next operation
-     * comes.
+     * A copy of the previous operation's key, whose own bytes may be invalid once the next
+     * operation arrives.
      */
     private final MemorySegment key = Arena.ofAuto().allocate(LogKV.KEY_BYTES_MAX, Long.BYTES);
 
@@ -60,10 +61,10 @@ public final class Retention {
 
     /**
      * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest
-     *     sequence number that was visible when the flush or the merge began
-     * @param nowMillis the time that decides what has expired, in milliseconds since the epoch
-     * @param nothingBelow whether nothing older than the inputs has anything on their keys
-     * @param deletions the range deletions of all inputs
+     *     sequence number that was visible when the flush or compaction began
+     * @param nowMillis the time against which expiry is checked, in milliseconds since the epoch
+     * @param nothingBelow whether no data older than the inputs overlaps their keys
+     * @param deletions the range tombstones of all inputs
      */
     public Retention(
             long[] snapshots, long nowMillis, boolean nothingBelow, RangeDeletions deletions) {
@@ -75,8 +76,8 @@ public final class Retention {
     }
 
     /**
-     * Says that only these quarantined runs are below the output. Deletions of the oldest stripe
-     * are then kept only if they may hide something there, so that they do not pile up.
+     * Declares that only these quarantined runs are below the output. Tombstones in the oldest
+     * stripe are then kept only if they may shadow an entry there, so that they do not accumulate.
      */
     Retention above(RunLookup quarantined) {
         quarantine = quarantined;
@@ -84,9 +85,9 @@ public final class Retention {
     }
 
     /**
-     * Decides about the next operation.
+     * Decides whether to keep the next operation.
      *
-     * @throws IllegalStateException if it does not come after the last one in internal order
+     * @throws IllegalStateException if it does not follow the previous one in internal order
      */
     public Fate decide(Operation operation, long sequence) {
         int stripe = stripes.of(sequence);
@@ -113,16 +114,16 @@ public final class Retention {
         return fate;
     }
 
-    /** Returns the sequence number that the last operation is to be written with. */
+    /** Returns the sequence number with which to write the last operation. */
     public long writtenSequence() {
         return writtenSequence;
     }
 
     /**
-     * Returns whether the next operation is on another key than the last one, so that the output
-     * may be divided before it.
+     * Returns whether the next operation has a different key than the previous one, so that the
+     * output may be split before it.
      *
-     * @throws IllegalStateException if its key is before that of the last one
+     * @throws IllegalStateException if its key sorts before the previous key
      */
     public boolean startsKey(Operation operation) {
         int order = Integer.compare(operation.bucket(), bucket);
@@ -147,10 +148,10 @@ public final class Retention {
     }
 
     /**
-     * Returns the range deletions to write for a range of keys, clipped to it.
+     * Returns the range tombstones to write for a key range, clipped to that range.
      *
-     * @param from the first key of the range, or null for the beginning
-     * @param to the first key after the range, or null for the end
+     * @param from the first key of the range, or null for no lower bound
+     * @param to the first key after the range, or null for no upper bound
      */
     public List<RangeDeletion> rangeDeletions(@Nullable BucketKey from, @Nullable BucketKey to) {
         return anyDeletions
@@ -167,13 +168,13 @@ public final class Retention {
     }
 
     /**
-     * Returns whether everything in a range of keys can be dropped without being read, because one
-     * range deletion of the same stripe covers it: operations and other range deletions alike.
+     * Returns whether all data in a key range, both point operations and range tombstones, can be
+     * dropped unread because one newer range tombstone in the same stripe covers it.
      *
      * @param from the first key
-     * @param to the last key, inclusive; no range deletion ends after it
-     * @param sequenceMin no operation and no range deletion is older
-     * @param sequenceMax no operation and no range deletion is newer
+     * @param to the last key, inclusive; no range tombstone in the data ends after it
+     * @param sequenceMin lower bound of the data's sequence numbers
+     * @param sequenceMax upper bound of the data's sequence numbers
      */
     boolean hidesAll(BucketKey from, BucketKey to, long sequenceMin, long sequenceMax) {
         if (!anyDeletions) {
@@ -197,12 +198,12 @@ public final class Retention {
         tally.countCovered(operations);
     }
 
-    /** Returns the count of all operations so far. */
+    /** Returns the counts of all operations so far. */
     Tally tally() {
         return tally;
     }
 
-    /** Decides about an operation that no newer one on its key hides. */
+    /** Decides whether to keep an operation that no newer version of its key shadows. */
     private Fate decideAlone(Operation operation, long sequence, int stripe) {
         boolean settled = nothingBelow && stripe == 0;
         if (anyDeletions && stripe < stripes.count() && isCovered(operation, sequence, stripe)) {

@@ -18,27 +18,27 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * Looks up keys in runs that are not inputs of a compaction. Where a table is corrupt, each answer
- * is the one that makes the compaction keep more.
+ * Point and range lookups in runs that are not inputs of a compaction. If a table is corrupt, each
+ * method gives the conservative answer: the one that makes the compaction keep more.
  *
  * @param runs the runs to search
- * @param tables returns the open table with a number
+ * @param tables returns the open table with a given number
  */
 public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
 
-    /** Returns a lookup in the runs that are newer than a run. */
+    /** Returns a lookup in the runs that are newer than the given run. */
     public static RunLookup above(Run run, Version version, LongFunction<Table> tables) {
         return new RunLookup(
                 version.runs().stream().takeWhile(newer -> newer.id() != run.id()).toList(),
                 tables);
     }
 
-    /** Returns whether there may be an entry on a key. */
+    /** Returns whether these runs may contain an entry for a key. */
     boolean mayContain(BucketKey key) {
         return any(key, key, true, table -> contains(table, key, Long.MAX_VALUE));
     }
 
-    /** Returns whether a range deletion covers an entry, or anything that is corrupt. */
+    /** Returns whether a range tombstone covers an entry or any corrupt data in these runs. */
     boolean mayContainAny(RangeDeletion range) {
         return any(
                 range.from(),
@@ -50,7 +50,10 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 });
     }
 
-    /** Returns whether a read of a key at a snapshot is certain to end in these runs. */
+    /**
+     * Returns whether a read of a key at a snapshot is certain to end in these runs, without
+     * reaching older ones.
+     */
     boolean hides(BucketKey key, long snapshot) {
         return any(
                 key,
@@ -79,7 +82,9 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
         return found.stream().findFirst();
     }
 
-    /** Returns the parts of a span that no range deletion covers for a snapshot. */
+    /**
+     * Returns the parts of a span that are not covered by a range tombstone visible at a snapshot.
+     */
     public List<KeySpan> undeleted(KeySpan span, long snapshot) {
         List<RangeDeletion> deletions = new ArrayList<>();
         for (Run run : runs) {

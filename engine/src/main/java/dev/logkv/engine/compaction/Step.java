@@ -6,17 +6,18 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop of a step: passes operations from the cursor to the outputs until enough was written.
+ * The main loop of a compaction step: copies operations from the input cursor to the output tables
+ * until the step's size limit is reached.
  */
 final class Step {
 
     /**
-     * A step may read this many times as much as it may write, in case nearly everything is
-     * dropped.
+     * A step's read limit as a multiple of its write limit. It ends a step that drops nearly all of
+     * its input.
      */
     private static final int READ_FACTOR = 4;
 
-    /** About how many bytes an operation takes besides its key and its value. */
+    /** Estimated overhead of an operation, in addition to its key and value, in bytes. */
     private static final int OPERATION_BYTES = 16;
 
     private final StepInputs inputs;
@@ -28,8 +29,8 @@ final class Step {
     private long bytesRead;
 
     /**
-     * Size at which the current table is full. It is raised once if little would be left for the
-     * next one.
+     * Size at which the current table is full. It is raised once if little input would be left for
+     * the next table.
      */
     private long tableBytesMax;
 
@@ -37,8 +38,8 @@ final class Step {
     private @Nullable BucketKey sourcesEnd;
 
     /**
-     * @param tableBytes about how large a table becomes
-     * @param bytesMax about how much is written
+     * @param tableBytes target size of an output table
+     * @param bytesMax approximate limit on the bytes written
      */
     Step(
             StepInputs inputs,
@@ -56,7 +57,7 @@ final class Step {
         this.tableBytesMax = tableBytes;
     }
 
-    /** Runs the step; returns false if it was told to stop. */
+    /** Runs the step; returns false if it was cancelled. */
     boolean run(Progress progress) throws IOException {
         BucketKey begin =
                 BucketKey.earlier(
@@ -89,20 +90,20 @@ final class Step {
         return true;
     }
 
-    /** Returns the first key that the outputs do not cover, or null if they cover all. */
+    /** Returns the exclusive end key of the outputs, or null if they are unbounded. */
     @Nullable BucketKey outputsEnd() {
         return outputsEnd;
     }
 
-    /** Returns the first key that the sources have anything left on, or null if nothing is left. */
+    /** Returns the first key that remains in the sources, or null if they are exhausted. */
     @Nullable BucketKey sourcesEnd() {
         return sourcesEnd;
     }
 
     /**
-     * Returns whether anything is taken from the sources if the step ends before an operation. If
-     * all that was written came from the target, the next step would begin at the same key, and so
-     * on for ever.
+     * Returns whether a step that ends before this operation has consumed anything from the
+     * sources. If all its output came from the target, the next step would start at the same key,
+     * and the round would never end.
      */
     private static boolean takesFrom(@Nullable BucketKey begin, Operation operation) {
         return begin == null || begin.compareTo(operation) < 0;
@@ -113,8 +114,8 @@ final class Step {
     }
 
     /**
-     * Returns whether to finish the current table. If little is left, the table takes that too, so
-     * that no small table comes after it.
+     * Returns whether to finish the current table. If little input is left, the table absorbs it,
+     * which avoids a small last table.
      */
     private boolean isTableFull() {
         if (tableBytesMax == tableBytes && bytesLeft() < tableBytes / 2) {

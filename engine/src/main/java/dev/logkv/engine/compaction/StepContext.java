@@ -4,10 +4,11 @@ import dev.logkv.engine.version.Version;
 import java.util.Map;
 
 /**
- * The state that one step of compaction works with.
+ * The state that one compaction step works with.
  *
- * @param snapshots sequence numbers, ascending; the last is the newest visible one
- * @param corruptSegments by their ids
+ * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest visible
+ *     sequence number
+ * @param corruptSegments the corrupt value segments, by id
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record StepContext(

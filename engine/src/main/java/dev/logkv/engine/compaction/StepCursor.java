@@ -9,14 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a step merges: the sources, and the tables of the target that the sources have
- * something for. It ends before a table of the target that can be left alone, because no key and no
- * range deletion of the sources falls into it.
+ * The input iterator of a compaction step: merges the source runs with the target tables that they
+ * overlap. It ends before a target table that needs no rewrite, because no key and no range
+ * tombstone of the sources falls within it. Not thread-safe.
  *
- * <p>A table of the target that was opened is replaced, so it is read to its end or to where the
- * step stops. It is opened only when the sources come to it, because only then is it known that
- * they do not skip it. A table that is much smaller than a full one is read even if it could be
- * left alone, so that small tables become fewer.
+ * <p>A target table that is opened gets replaced, so it is read to its end or to the end of the
+ * step. It is opened only when the sources reach it, because only then is it known that they do not
+ * skip it. A table much smaller than the full size is read even if it needs no rewrite, which
+ * reduces the number of small tables.
  */
 final class StepCursor implements EntryCursor {
 
@@ -32,14 +32,17 @@ final class StepCursor implements EntryCursor {
     private int sourceBucket;
     private long sourcePrefix;
 
-    /** The table of the target that is being read, or null. */
+    /** The target table that is being read, or null. */
     private @Nullable TableInput open;
 
     private Operation inOpen = new Operation();
     private int openBucket;
     private long openPrefix;
 
-    /** How far range deletions of the sources reach into the open table, or null if none does. */
+    /**
+     * The furthest end of the source range tombstones that overlap the open table, or null if none
+     * does.
+     */
     private @Nullable BucketKey deletedTo;
 
     private int nextTable;
@@ -48,11 +51,11 @@ final class StepCursor implements EntryCursor {
     private @Nullable BucketKey stoppedBefore;
 
     /**
-     * @param sources at its first operation, if there is one
-     * @param anySource whether there is one
-     * @param target tables of the target, from the first that may be read on
-     * @param deletions range deletions of the sources
-     * @param smallBytes tables with less than this are not left alone
+     * @param sources the merged sources, positioned at their first operation if there is one
+     * @param anySource whether the sources have an operation
+     * @param target the target tables, starting with the first that may be read
+     * @param deletions range tombstones of the sources
+     * @param smallBytes target tables below this size are rewritten even without overlap
      */
     StepCursor(
             EntryCursor sources,
@@ -95,7 +98,7 @@ final class StepCursor implements EntryCursor {
 
     /**
      * Returns whether the step may end before the current operation. It may not if that would cut
-     * the open table although the sources have nothing for the rest of it.
+     * the open table although the sources do not overlap the rest of it.
      */
     boolean mayStop() {
         return open == null
@@ -104,7 +107,8 @@ final class StepCursor implements EntryCursor {
     }
 
     /**
-     * Returns the first key of the table that the cursor has ended at, or null if there is none.
+     * Returns the first key of the target table before which the cursor ended, or null if there is
+     * none.
      */
     @Nullable BucketKey stoppedBefore() {
         return stoppedBefore;
@@ -115,7 +119,7 @@ final class StepCursor implements EntryCursor {
         return source == null ? null : BucketKey.of(source);
     }
 
-    /** Returns the table of the target that is being read, or null. */
+    /** Returns the target table that is being read, or null. */
     @Nullable TableInput open() {
         return open;
     }
@@ -203,8 +207,8 @@ final class StepCursor implements EntryCursor {
     }
 
     /**
-     * Compares the next operations of the sources and of the open table by their keys. If these are
-     * equal, the operation of the sources is newer and comes first.
+     * Compares the keys of the next source operation and the open table's next operation. For equal
+     * keys, the source operation is newer and comes first.
      */
     private int compareToOpen(Operation source) {
         if (sourceBucket != openBucket) {

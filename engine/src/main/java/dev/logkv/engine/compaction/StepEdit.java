@@ -15,15 +15,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the changes that a step makes to tables, and adds what follows for the runs. A run that
- * has no tables left is removed, unless something is still being merged into it.
+ * Builds the version edit of a compaction step: collects the table changes and derives the run
+ * changes from them. A run with no tables left is removed, unless it is still the target of a
+ * round.
  */
 final class StepEdit {
 
-    /** How many tables each run will have. */
+    /** The number of tables in each run after the edit, by run id. */
     private final Map<Long, Integer> tableCounts = new LinkedHashMap<>();
 
-    /** Which run each run will be merged into, or 0. */
+    /** The target of each run after the edit, or 0, by run id. */
     private final Map<Long, Long> targets = new HashMap<>();
 
     private final Version version;
@@ -64,13 +65,14 @@ final class StepEdit {
     }
 
     /**
-     * Removes a table that was merged, or cuts off the part that was.
+     * Removes a fully consumed input table, or cuts off its consumed part.
      *
-     * <p>A table that was skipped is removed even if the step has ended within it. The range
-     * deletion that hides it goes on after the end, and that part of it stays in its source. The
-     * table could not be cut, because its operations before the end were not counted.
+     * <p>A skipped table is removed even if the step ended within its key range. The range
+     * tombstone that covers it extends past the end of the step, and that part stays in its source
+     * table. The skipped table cannot be cut, because its operations before the end were not
+     * counted.
      *
-     * @param end the first key that was not merged, or null if all were
+     * @param end the first key that was not compacted, or null if all were
      */
     void consume(TableInput input, @Nullable BucketKey end) {
         TableMeta meta = input.meta();

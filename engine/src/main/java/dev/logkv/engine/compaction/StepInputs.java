@@ -15,7 +15,9 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The tables that a step of a merge may read, opened, and their range deletions. */
+/**
+ * The open source and target tables that a compaction step may read, and their range tombstones.
+ */
 final class StepInputs {
 
     private final List<TableInput> sources = new ArrayList<>();
@@ -31,8 +33,8 @@ final class StepInputs {
     /**
      * Opens the sources.
      *
-     * @param targetRun the run that the sources are merged into, or null if it is new
-     * @param smallBytes tables of the target with less than this are not left alone
+     * @param targetRun the run that the sources are compacted into, or null if it is new
+     * @param smallBytes target tables below this size are rewritten even without overlap
      */
     StepInputs(
             List<Run> sourceRuns,
@@ -54,7 +56,7 @@ final class StepInputs {
     }
 
     /**
-     * Goes to the first operation of the sources, and opens the tables of the target from there on.
+     * Positions the sources at their first operation, and opens the target tables from that key on.
      */
     void begin() {
         anyOperation = merged.next();
@@ -69,7 +71,7 @@ final class StepInputs {
         return RangeDeletions.of(allDeletions);
     }
 
-    /** Returns the cursor over all inputs. To be called once. */
+    /** Returns the cursor over all inputs. Must be called only once. */
     StepCursor cursor(Retention retention) {
         return new StepCursor(merged, anyOperation, target, sourceDeletions, retention, smallBytes);
     }
@@ -83,8 +85,8 @@ final class StepInputs {
     }
 
     /**
-     * Returns the first key from a place on that a range deletion of the sources covers, or null if
-     * there is none.
+     * Returns the first key at or after {@code place} that a source range tombstone covers, or null
+     * if there is none.
      */
     @Nullable BucketKey nextDeletion(BucketKey place) {
         return sourceDeletions.stream()
@@ -94,17 +96,20 @@ final class StepInputs {
                 .orElse(null);
     }
 
-    /** Returns about how many bytes of the sources are left. */
+    /** Returns the estimated bytes left in the sources. */
     long sourceBytesLeft() {
         return sources.stream().mapToLong(TableInput::bytesLeft).sum();
     }
 
-    /** Returns how many operations were taken from all tables. */
+    /** Returns the number of operations consumed from all tables. */
     long taken() {
         return Stream.concat(sources.stream(), target.stream()).mapToLong(TableInput::taken).sum();
     }
 
-    /** Returns the first key that the sources have anything on, or null if they are empty. */
+    /**
+     * Returns the first key that an operation or range tombstone of the sources affects, or null if
+     * they are empty.
+     */
     private @Nullable BucketKey start() {
         BucketKey deletion =
                 sourceDeletions.stream()
@@ -141,7 +146,7 @@ final class StepInputs {
         return read().toString();
     }
 
-    /** Returns the index of the first table that does not end before a place. */
+    /** Returns the index of the first table that does not end before {@code place}. */
     private static int firstEndingAt(List<TableMeta> tables, BucketKey place) {
         int low = 0;
         int high = tables.size();
@@ -160,7 +165,7 @@ final class StepInputs {
         return new TableInput(run.id(), meta, tables.apply(meta.number()));
     }
 
-    /** Reads the tables of a source to their end, one after the other. */
+    /** Concatenates the tables of one source run. */
     private static final class RunCursor implements EntryCursor {
 
         private final List<TableInput> tables;

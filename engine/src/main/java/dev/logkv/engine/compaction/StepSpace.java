@@ -9,17 +9,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Estimates how much free space merges need. A merge gives back more than it takes, but later: a
- * step writes before anything is deleted, and a table is deleted only when it was read to its end.
+ * Estimates the free disk space that compactions need. A compaction needs space before it reclaims
+ * any: a step writes its output before anything is deleted, and an input table is deleted only
+ * after it has been read to its end.
  */
 public final class StepSpace {
 
-    /** How much free space is enough for a usual step, in full tables: more than it writes. */
+    /**
+     * Free space that suffices for a normal step, in full tables. It is more than the step writes.
+     */
     private static final int STEP_TABLES = 8;
 
     /**
-     * A table that is larger than this many full ones has a large value in it, or was written when
-     * the store had more room.
+     * A table larger than this many full tables is oversized: it contains a large value, or was
+     * written when the store had more disk space.
      */
     private static final int USUAL_TABLES = 2;
 
@@ -29,24 +32,24 @@ public final class StepSpace {
         this.shape = shape;
     }
 
-    /** Returns how much free space is enough for any usual step, in bytes. */
+    /** Returns the free space that suffices for any normal step, in bytes. */
     long plenty() {
         return STEP_TABLES * shape.tableBytes();
     }
 
     /**
-     * Returns how much space must be free for the next step of a round: what it may write before it
-     * gives anything back, and as much again for the log, which grows meanwhile.
+     * Returns the free space needed for the next step of a round: what it may write before it
+     * reclaims anything, and the same again for the log, which grows in the meantime.
      *
      * @param runs the sources and the target
-     * @param leaving ids of the segments that values are moved out of
+     * @param leaving ids of the segments to relocate values from
      */
     long ofStep(List<Run> runs, Set<Long> leaving) {
         return Math.min(ofAll(runs, leaving), ofUsualStep(runs));
     }
 
     /**
-     * Returns how much space must be free for a round to come to its end, with the log as in {@link
+     * Returns the free space needed to complete a round, allowing for the log as in {@link
      * #ofStep}.
      */
     long ofRound(List<Run> runs, Set<Long> leaving) {
@@ -66,8 +69,8 @@ public final class StepSpace {
     }
 
     /**
-     * Returns how much space writers must leave free. It is enough for the rounds under way, for
-     * merging an upper run into the bottom, and for emptying a segment of its values.
+     * Returns the space that writers must leave free. It suffices for the rounds in progress, for
+     * compacting an upper run into the bottom level, and for relocating the values of one segment.
      */
     public long reserved(Version version) {
         Tree tree = new Tree(version);
@@ -84,7 +87,7 @@ public final class StepSpace {
         return Math.max(rounds, least) + values;
     }
 
-    /** Returns how much more than usual a step may write because of the large values in a run. */
+    /** Returns how many extra bytes a step may write because of a run's oversized tables. */
     private long excess(Run run) {
         return run.tables().stream()
                 .filter(this::isOversized)
@@ -101,8 +104,8 @@ public final class StepSpace {
     }
 
     /**
-     * Returns about how many bytes are left of a table. A table with a large value counts as a
-     * whole, because nobody knows on which side of its cut the value is.
+     * Returns the estimated remaining bytes of a table. An oversized table counts in full, because
+     * its large value may be on either side of the cut.
      */
     long bytesOf(TableMeta table) {
         return isOversized(table) ? table.properties().fileBytes() : table.liveBytes();

@@ -3,20 +3,20 @@ package dev.logkv.engine.compaction;
 import java.util.Locale;
 
 /**
- * The ranges that snapshots divide the sequence numbers into. Stripe {@code i} ends with the i-th
- * snapshot, and the first stripe is the oldest. A reader sees all of a stripe or nothing of it, so
- * for every reader the newest operation on a key hides the others in its stripe.
+ * Snapshot stripes: the ranges into which snapshots divide the sequence numbers. Stripe {@code i}
+ * ends with the i-th snapshot, and stripe 0 is the oldest. A reader sees either all of a stripe or
+ * none of it, so for every reader the newest operation on a key shadows the others in its stripe.
  *
- * <p>Sequence numbers after the last snapshot are in no stripe, because new snapshots may still be
- * taken anywhere among them.
+ * <p>Sequence numbers after the last snapshot belong to no stripe, because a new snapshot may still
+ * be taken at any of them.
  */
 final class Stripes {
 
     private final long[] snapshots;
 
     /**
-     * @param snapshots ascending; at least one, because the last is the newest sequence number that
-     *     is visible to all
+     * @param snapshots sequence numbers, ascending; not empty, because the last is the newest
+     *     visible sequence number
      */
     Stripes(long[] snapshots) {
         if (snapshots.length == 0) {
@@ -41,7 +41,7 @@ final class Stripes {
      */
     int of(long sequence) {
         if (sequence <= snapshots[0]) {
-            return 0; // nearly always
+            return 0; // the common case
         }
         int low = 1;
         int high = snapshots.length;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the range deletions that are written with the operations in a range of keys: in each
- * stripe, those that no newer ones of the same stripe hide.
+ * Selects the range tombstones to write for an output key range: in each snapshot stripe, those
+ * that newer range tombstones of the same stripe do not fully cover.
  */
 final class SurvivingDeletions {
 
@@ -24,7 +24,7 @@ final class SurvivingDeletions {
             @Nullable BucketKey to) {
         List<RangeDeletion> newestFirst = new ArrayList<>();
         for (RangeDeletion deletion : deletions) {
-            // With nothing below, deletions of the oldest stripe have nothing left to hide.
+            // With no data below, range tombstones of the oldest stripe are obsolete.
             if (!(nothingBelow && stripes.of(deletion.sequence()) == 0)) {
                 clip(deletion, from, to, newestFirst);
             }

@@ -18,9 +18,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table that a merge reads for the last time, from the key where it was cut. Its operations are
- * counted: at the end there must be exactly as many as the version says. A step that stops early
- * leaves the cursor at an operation that was read but not taken.
+ * A cursor over one input table of a compaction, starting at the table's cut key. It counts
+ * operations, and at the end the count must match the version's. A step that ends early leaves the
+ * cursor at an operation that was read but not consumed. Not thread-safe.
  */
 final class TableInput implements EntryCursor {
 
@@ -32,7 +32,7 @@ final class TableInput implements EntryCursor {
     private boolean atOperation;
 
     /**
-     * Counts the values of operations that were cut off before, and of those that were taken since.
+     * The value references of the operations that were cut off earlier or consumed by this step.
      */
     private final ReferenceTally cut = new ReferenceTally();
 
@@ -55,11 +55,11 @@ final class TableInput implements EntryCursor {
     }
 
     /**
-     * Goes to the next operation.
+     * Advances to the next operation.
      *
-     * @throws IllegalStateException if the table has a key outside its range, or ends with more or
-     *     fewer operations than it should have
-     * @throws UncheckedIOException if the device fails
+     * @throws IllegalStateException if the table has a key outside its recorded range, or ends with
+     *     a different entry count than recorded
+     * @throws UncheckedIOException on an I/O error
      */
     @Override
     public boolean next() {
@@ -87,7 +87,10 @@ final class TableInput implements EntryCursor {
         }
     }
 
-    /** Returns the references to values of all operations that were ever taken from this table. */
+    /**
+     * Returns the value references of all operations that this step and earlier ones consumed from
+     * the table.
+     */
     List<ValueReference> cutReferences() {
         return cut.references();
     }
@@ -103,7 +106,8 @@ final class TableInput implements EntryCursor {
     }
 
     /**
-     * Skips the whole table without reading it, because a range deletion of another input hides it.
+     * Skips the entire table without reading it, because a range tombstone of another input covers
+     * it.
      */
     void skip() {
         read = meta.entries();
@@ -111,17 +115,17 @@ final class TableInput implements EntryCursor {
         skipped = true;
     }
 
-    /** Returns whether the table was skipped, its range deletions included. */
+    /** Returns whether the table was skipped, including its range tombstones. */
     boolean isSkipped() {
         return skipped;
     }
 
-    /** Returns how many operations were taken: all that were read, without the current one. */
+    /** Returns the number of consumed operations: all that were read, except the current one. */
     long taken() {
         return atOperation ? read - 1 : read;
     }
 
-    /** Returns whether all operations were taken. */
+    /** Returns whether all operations were consumed. */
     boolean isAtEnd() {
         return atEnd;
     }
@@ -132,8 +136,8 @@ final class TableInput implements EntryCursor {
     }
 
     /**
-     * Returns whether a range deletion of this table ends after a place; null is the end of all
-     * keys.
+     * Returns whether a range tombstone of this table ends after {@code place}; null stands for the
+     * end of the key space.
      */
     boolean deletesAfter(@Nullable BucketKey place) {
         return place != null
@@ -141,14 +145,14 @@ final class TableInput implements EntryCursor {
                         .anyMatch(deletion -> deletion.to().compareTo(place) > 0);
     }
 
-    /** Returns about how many bytes are left. */
+    /** Returns the estimated bytes left to read. */
     long bytesLeft() {
         return meta.entries() == 0
                 ? 0
                 : (long) (meta.liveBytes() * (1 - (double) taken() / meta.entries()));
     }
 
-    /** Returns the range deletions, without what was cut off. */
+    /** Returns the range tombstones, clipped to the part of the table after the cut. */
     List<RangeDeletion> rangeDeletions() {
         if (meta.properties().rangeDeletions() == 0) {
             return List.of();
@@ -171,12 +175,12 @@ final class TableInput implements EntryCursor {
         return remaining;
     }
 
-    /** Returns the error for an access to the mapped file that failed: it is the device's. */
+    /** Converts a fault in the table's memory mapping to an I/O error. */
     IOException unreadable(InternalError fault) {
         return new IOException("cannot read " + table.name(), fault);
     }
 
-    /** Checks what was read. The cursor is still at the last operation. */
+    /** Checks the entry count and the last key. The cursor is still at the last operation. */
     private void endReached() {
         atEnd = true;
         if (read != meta.entries()) {

@@ -17,9 +17,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the tables that come out of a flush or a merge: what the {@link Retention} keeps, divided
- * between keys where the caller says so. Range deletions are divided at the same keys. Closing
- * deletes everything that was written, unless it was finished.
+ * Writes the output tables of a flush or compaction. It writes the operations that the {@link
+ * Retention} keeps, and starts a new table at the keys that the caller chooses; range tombstones
+ * are split at the same keys. Closing before {@link #finish} deletes all output. Not thread-safe.
  */
 public final class TableOutputs implements AutoCloseable {
 
@@ -31,7 +31,7 @@ public final class TableOutputs implements AutoCloseable {
     private @Nullable TableWriter writer;
     private long number;
 
-    /** Where the current table begins: at the end of the one before. */
+    /** The lower bound of the current table, which is the end of the previous one. */
     private @Nullable BucketKey from;
 
     private List<VersionChange.AddSegment> segments = List.of();
@@ -41,8 +41,8 @@ public final class TableOutputs implements AutoCloseable {
     private boolean finished;
 
     /**
-     * @param values writes the values; closed by this
-     * @param progress is told in the end how much was written
+     * @param values the output for values; closed by this object
+     * @param progress receives the number of bytes written when this object is closed
      */
     public TableOutputs(
             TreeTools tools, Retention retention, ValueOutput values, Progress progress) {
@@ -53,15 +53,15 @@ public final class TableOutputs implements AutoCloseable {
     }
 
     /**
-     * Says that the tables are merged into others and deleted before anything refers to them. They
-     * are not forced to the device, which then never sees most of them.
+     * Marks the tables as temporary: they are merged into others and deleted before any version
+     * refers to them. They are not synced, so most of their data never reaches the disk.
      */
     public TableOutputs temporary() {
         areTemporary = true;
         return this;
     }
 
-    /** Writes the next operation if it is to be kept; returns what became of it. */
+    /** Writes the next operation if the retention keeps it, and returns the decision. */
     public Fate add(Operation operation, long sequence) throws IOException {
         Fate fate = retention.decide(operation, sequence);
         switch (fate) {
@@ -73,36 +73,37 @@ public final class TableOutputs implements AutoCloseable {
     }
 
     /**
-     * Leaves out the next operation, because it cannot be read. It still hides what it has
-     * replaced, so that no older value comes back.
+     * Omits the next operation because it is unreadable. It still shadows the versions that it
+     * replaced, so that no older value reappears.
      */
     public void addUnreadable(Operation operation, long sequence) {
         Fate fate = retention.decide(operation, sequence);
         unreadable += fate == Fate.KEPT || fate == Fate.KEPT_AS_TOMBSTONE ? 1 : 0;
     }
 
-    /** Returns about how many bytes the current table has. */
+    /** Returns the approximate size of the current table, in bytes. */
     public long bytes() {
         return writer == null ? 0 : writer.bytes();
     }
 
-    /** Returns about how many bytes were written in all, segments included. */
+    /** Returns the approximate total of bytes written, including value segments. */
     long totalBytes() {
         return finishedBytes + bytes() + values.bytes();
     }
 
-    /** Finishes the current table. What comes next must not be before this key. */
+    /** Finishes the current table. Later operations must not sort before the given key. */
     public void divide(BucketKey at) throws IOException {
         finishTable(at);
         from = at;
     }
 
     /**
-     * Finishes the last table and returns all of them. They are forced to the device, but the
-     * directory must be synced for them to survive a crash.
+     * Finishes the last table and returns all tables. Unless temporary, they are synced, but the
+     * directory must also be synced for them to survive a crash.
      *
-     * @param to the first key that these tables do not cover, or null for the end
-     * @throws IllegalStateException if not everything that was kept was written
+     * @param to the exclusive end key of the tables, or null for no upper bound
+     * @throws IllegalStateException if the tables' entry count differs from the number of
+     *     operations kept
      */
     public List<TableMeta> finish(@Nullable BucketKey to) throws IOException {
         finishTable(to);
@@ -123,7 +124,7 @@ public final class TableOutputs implements AutoCloseable {
         return List.copyOf(tables);
     }
 
-    /** Returns the segments that values were moved into; none before {@link #finish}. */
+    /** Returns the new value segments; empty before {@link #finish}. */
     public List<VersionChange.AddSegment> segments() {
         return segments;
     }

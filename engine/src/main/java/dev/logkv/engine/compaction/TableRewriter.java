@@ -20,16 +20,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites one table in its place, at any level. It drops the entries that newer runs hide from
- * every snapshot, and moves intact values out of corrupt segments. A corrupt value keeps its
- * pointer, so that reads of it keep failing. Not thread-safe.
+ * Rewrites one table in place, at any level, to contain corruption. It drops the entries that newer
+ * runs shadow for every snapshot, and relocates intact values out of corrupt segments. A corrupt
+ * value keeps its pointer, so that reads of it keep failing. Not thread-safe.
  */
 public final class TableRewriter {
 
     /** How many entries are sampled to estimate how much of a table is dead. */
     private static final int SAMPLES = 32;
 
-    /** A rewrite in the background pays if at least this fraction of the samples is dead. */
+    /** A background rewrite is worthwhile if at least this fraction of the samples is dead. */
     private static final double DEAD_MIN = 0.25;
 
     private final StepContext context;
@@ -61,9 +61,9 @@ public final class TableRewriter {
     }
 
     /**
-     * Returns whether enough entries are dead for a rewrite to pay, judging by samples.
+     * Returns whether enough entries are dead to justify a rewrite, based on samples.
      *
-     * @param isSpaceWanted whether writers lack disk space, so that any gain pays
+     * @param isSpaceWanted whether writers lack disk space, in which case any gain justifies it
      */
     public boolean isWasteful(boolean isSpaceWanted) {
         List<BucketKey> samples = table.places(SAMPLES).toList();
@@ -113,13 +113,16 @@ public final class TableRewriter {
         return newer.hides(BucketKey.of(operation), context.snapshots()[0]);
     }
 
-    /** Rewrites an intact table. Returns null if the disk is too full, or the step was stopped. */
+    /** Rewrites an intact table. Returns null if the disk is too full or the step was cancelled. */
     public @Nullable Outcome rewrite() throws IOException {
         TableInput input = new TableInput(run.id(), meta, table);
         return write(input, input.rangeDeletions());
     }
 
-    /** Does the same for a corrupt table. No reader may be able to reach what it has lost. */
+    /**
+     * Like {@link #rewrite}, but keeps only the intact entries of a corrupt table. Its lost key
+     * ranges must be unreachable for every reader.
+     */
     public @Nullable Outcome salvage(CorruptTable corrupt) throws IOException {
         return write(corrupt.intactEntries(meta.first()), corrupt.rangeDeletions(meta.first()));
     }

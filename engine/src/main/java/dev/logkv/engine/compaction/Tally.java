@@ -1,6 +1,9 @@
 package dev.logkv.engine.compaction;
 
-/** Counts operations by what became of them. Each that was read meets exactly one {@link Fate}. */
+/**
+ * Counts the input operations of a flush or compaction by {@link Fate}. Each operation is counted
+ * exactly once.
+ */
 final class Tally {
 
     private long kept;

@@ -11,16 +11,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of a version as the picker looks at them: by level, and by the rounds under way. Those
- * in {@link Quarantine} are left out.
+ * The picker's model of a version: its sorted runs by level, and the rounds in progress. Runs in
+ * {@link Quarantine} are excluded. Immutable.
  */
 final class Tree {
 
     /**
-     * A merge from its first step to its last: neighbouring runs that are merged into one.
+     * One complete compaction of adjacent runs into one run, from its first step to its last.
      *
-     * @param sources the newest first, at least one
-     * @param target lies directly below them
+     * @param sources the input runs, newest first; not empty
+     * @param target the output run, directly below the sources
      */
     record Round(List<Run> sources, Target target) {
 
@@ -31,7 +31,10 @@ final class Tree {
 
     private final List<Run> runs;
 
-    /** Runs that others are being merged into. They hold only the keys of the steps so far. */
+    /**
+     * Ids of the target runs of the rounds in progress. They have received only the keys of the
+     * completed steps.
+     */
     private final Set<Long> targets;
 
     Tree(Version version) {
@@ -60,9 +63,10 @@ final class Tree {
     }
 
     /**
-     * Returns the runs directly above the bottom that can all be merged into it.
+     * Returns the adjacent runs directly above the bottom level that can be compacted into it
+     * together.
      *
-     * @param levelMin the uppermost level to look at
+     * @param levelMin the topmost level to include
      */
     List<Run> aboveBottom(int levelMin) {
         List<Run> upper = upper();
@@ -75,7 +79,7 @@ final class Tree {
         return upper.subList(from, upper.size());
     }
 
-    /** Returns the runs that are older than what is merged into a target. */
+    /** Returns the runs that are older than both the sources and the target. */
     List<Run> below(Target target, List<Run> sources) {
         int index =
                 1
@@ -86,7 +90,7 @@ final class Tree {
         return runs.subList(index, runs.size());
     }
 
-    /** Returns the rounds under way; that with the newest sources comes first. */
+    /** Returns the rounds in progress, the one with the newest sources first. */
     List<Round> underWay() {
         List<Round> rounds = new ArrayList<>();
         runs.stream()
@@ -97,12 +101,12 @@ final class Tree {
         return rounds;
     }
 
-    /** Returns whether a round into the bottom is under way. */
+    /** Returns whether a round into the bottom level is in progress. */
     boolean isBottomBusy() {
         return underWay().stream().anyMatch(round -> round.target().level() == Version.BOTTOM);
     }
 
-    /** Returns the runs that a round reads: its sources, and the target if that exists already. */
+    /** Returns the runs that a round reads: its sources, and its target if that already exists. */
     List<Run> runsOf(Round round) {
         long target = round.target().run();
         return target == Target.NEW_RUN

@@ -3,51 +3,56 @@ package dev.logkv.engine.compaction;
 import dev.logkv.engine.table.TableSettings;
 
 /**
- * The sizes of the parts of the tree of tables.
+ * The size parameters of the LSM tree: table size, runs per level, number of levels and block size.
  *
  * @param tableBytes size of a full table, in bytes
- * @param runsPerLevel how many runs an upper level collects before they are merged into one
- * @param upperLevels how many levels lie above the bottom, 1 to 5; the two levels after those are
- *     for the {@link Quarantine}
+ * @param runsPerLevel the number of runs at which an upper level is full and can be compacted into
+ *     one run
+ * @param upperLevels the number of levels above the bottom level, 1 to 5; the two levels after
+ *     those are reserved for the {@link Quarantine}
  * @param blockBytes size of a data block, in bytes
  */
 public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {
 
-    /** Few enough for readers to look into each, many enough that no byte is merged often. */
+    /**
+     * A trade-off: more runs per level raise read amplification, and fewer raise write
+     * amplification.
+     */
     private static final int RUNS_PER_LEVEL = 6;
 
     /**
-     * An entry is merged at most twice before it goes into the bottom. The upper levels can then
-     * collect a few hundred memtables.
+     * With three upper levels, an entry is compacted at most twice before it enters the bottom
+     * level, and the upper levels can collect a few hundred memtables.
      */
     private static final int UPPER_LEVELS = 3;
 
     /**
-     * A table takes at most the room of the store divided by this. A merge needs space for one
-     * table of each of its runs, until that table was read to its end.
+     * A table takes at most the store's disk budget divided by this. A compaction needs extra space
+     * for one table of each input run, until that table has been read to its end.
      */
     private static final int PART_OF_ROOM = 256;
 
     /**
-     * Tables do not become smaller than this for lack of room, in bytes. The options may set less.
+     * Lower limit, in bytes, when a small disk budget reduces the table size. The options may set
+     * less.
      */
     private static final long TABLE_BYTES_LEAST = 16 << 10;
 
     /**
-     * About how many full tables one step of a merge writes. What it has read is deleted only when
-     * it ends.
+     * Approximate number of full tables that one compaction step writes. Its inputs are deleted
+     * only when it ends.
      */
     private static final int TABLES_OF_A_STEP = 2;
 
-    /** Returns the usual shape, with full tables of this size. */
+    /** Returns the default shape with the given table size. */
     public static TreeShape of(long tableBytes) {
         return new TreeShape(tableBytes, RUNS_PER_LEVEL, UPPER_LEVELS, TableSettings.BLOCK_BYTES);
     }
 
     /**
-     * Returns this shape, with tables that are small enough for the room of a store.
+     * Returns this shape with the table size reduced, if necessary, to fit the store's disk budget.
      *
-     * @param roomBytes what the store takes on the device, and what is free there
+     * @param roomBytes the disk budget: the store's size plus the free disk space
      */
     public TreeShape fitting(long roomBytes) {
         long part = Math.max(roomBytes / PART_OF_ROOM, TABLE_BYTES_LEAST);
@@ -56,7 +61,7 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
                 : new TreeShape(part, runsPerLevel, upperLevels, blockBytes);
     }
 
-    /** Returns how much one step of a merge writes, in bytes. */
+    /** Returns the write limit of one compaction step, in bytes. */
     public long stepBytes() {
         return TABLES_OF_A_STEP * tableBytes;
     }

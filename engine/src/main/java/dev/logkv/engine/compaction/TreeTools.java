@@ -5,14 +5,15 @@ import dev.logkv.engine.table.TableSettings;
 import java.util.function.LongSupplier;
 
 /**
- * What flushes and merges work with. The less room a store has, the smaller are its tables and the
- * steps in which they are merged: see {@link #within}.
+ * The settings and resources that flushes and compactions share, and the factory for the picker,
+ * flusher and compactor. Tables and compaction steps shrink with the available disk space; see
+ * {@link #within}.
  *
  * @param directory the directory of the store
  * @param settings how tables are written
- * @param values which values go into segments of their own
+ * @param values which values go to the value log
  * @param shape the sizes of tables and levels
- * @param numbers gives the numbers of new tables, segments and runs
+ * @param numbers supplies the numbers of new tables, segments and runs
  */
 public record TreeTools(
         Directory directory,
@@ -22,16 +23,16 @@ public record TreeTools(
         LongSupplier numbers) {
 
     /**
-     * Returns the same tools with sizes that fit the room of a store.
+     * Returns these tools with sizes that fit the store's disk budget.
      *
-     * @param roomBytes what the store takes on the device, and what is free there
+     * @param roomBytes the disk budget: the store's size plus the free disk space
      */
     public TreeTools within(long roomBytes) {
         return new TreeTools(
                 directory, settings, values.fitting(roomBytes), shape.fitting(roomBytes), numbers);
     }
 
-    /** Returns the same tools for tables that do not fit into memory. */
+    /** Returns these tools with table settings for a store that does not fit into memory. */
     public TreeTools forColdTables() {
         return new TreeTools(directory, settings.forColdTables(), values, shape, numbers);
     }

@@ -19,13 +19,14 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes operations to tables, and their values to where these belong. Short values go into the
- * table. Long values stay in their segment, or go into a new one, in the order of their keys, if
- * they are to leave it. Closing deletes everything that was written, unless it was finished.
+ * Performs key-value separation for a flush or compaction. Small values are stored inline in the
+ * table. For a large value the table gets a pointer, and the value either stays in its segment or
+ * is copied to a new value segment, in key order. Closing before {@link #finish} deletes the new
+ * segments. Not thread-safe.
  */
 public final class ValueOutput implements AutoCloseable {
 
-    /** Stands for the segment of the log if no values may stay there. */
+    /** The {@code logSegment} argument if no values may stay in the log segment. */
     public static final long NO_SEGMENT = 0;
 
     private final TreeTools tools;
@@ -40,10 +41,10 @@ public final class ValueOutput implements AutoCloseable {
 
     /**
      * @param nowMillis the time for the headers of new segments, in milliseconds since the epoch
-     * @param segments returns the segment with an id
-     * @param leaving whether all values are to leave the segment with an id
-     * @param logSegment id of the segment of the log that the operations are in, if long values may
-     *     stay there; else {@link #NO_SEGMENT}
+     * @param segments returns the segment with a given id
+     * @param leaving tests whether to relocate all values from the segment with a given id
+     * @param logSegment id of the log segment that contains the operations, if large values may
+     *     stay there; otherwise {@link #NO_SEGMENT}
      */
     public ValueOutput(
             TreeTools tools,
@@ -139,14 +140,14 @@ public final class ValueOutput implements AutoCloseable {
         }
     }
 
-    /** Returns about how many bytes of segments were written. */
+    /** Returns the approximate number of bytes written to value segments. */
     long bytes() {
         return finishedBytes + (writer == null ? 0 : writer.bytes());
     }
 
     /**
-     * Finishes the last segment and returns all of them. They are forced to the device, but the
-     * directory must be synced for them to survive a crash.
+     * Finishes the last segment and returns all new segments. They are synced, but the directory
+     * must also be synced for them to survive a crash.
      */
     List<VersionChange.AddSegment> finish() throws IOException {
         finishSegment();

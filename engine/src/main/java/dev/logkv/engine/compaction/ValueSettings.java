@@ -5,16 +5,16 @@ import dev.logkv.engine.entry.ValuePointer;
 import dev.logkv.engine.log.SegmentSizes;
 
 /**
- * Which values are kept outside the tables, and how large the segments are that they are moved
- * into.
+ * The settings of key-value separation: which values go to the value log, and the size of new value
+ * segments.
  *
- * @param separatedFrom values of at least this many bytes are kept outside; {@link
+ * @param separatedFrom values of at least this many bytes go to the value log; {@link
  *     ValuePointer#VALUE_BYTES_MIN} or more, or {@link #NEVER}
- * @param segmentBytes size of a full segment of values, in bytes
+ * @param segmentBytes size of a full value segment, in bytes
  */
 public record ValueSettings(int separatedFrom, long segmentBytes) {
 
-    /** All values are kept in the tables. */
+    /** Disables separation: all values are stored in tables. */
     public static final int NEVER = Integer.MAX_VALUE;
 
     public static ValueSettings of(Options options) {
@@ -23,9 +23,10 @@ public record ValueSettings(int separatedFrom, long segmentBytes) {
     }
 
     /**
-     * Returns these settings, with segments that are small enough for the room of a store.
+     * Returns these settings with the segment size reduced, if necessary, to fit the store's disk
+     * budget.
      *
-     * @param roomBytes what the store takes on the device, and what is free there
+     * @param roomBytes the disk budget: the store's size plus the free disk space
      */
     ValueSettings fitting(long roomBytes) {
         return new ValueSettings(

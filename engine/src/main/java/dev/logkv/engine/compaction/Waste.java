@@ -4,14 +4,17 @@ import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 
-/** Estimates how much of a table would be dropped if it were rewritten with nothing below it. */
+/**
+ * Estimates the garbage in a table from its properties: the fraction that a rewrite would drop if
+ * there were no older data below it.
+ */
 final class Waste {
 
     private Waste() {}
 
     /**
-     * Returns the fraction of a table that is dead or hidden, 0 to 1, whether or not a snapshot
-     * still needs it.
+     * Returns the fraction of a table that is cut off, dead or expired, from 0 to 1, whether or not
+     * a snapshot still needs it.
      */
     static double of(TableMeta table, long nowMillis) {
         TableProperties properties = table.properties();
@@ -28,11 +31,11 @@ final class Waste {
     }
 
     /**
-     * Returns the fraction of a table that would be dropped if it were rewritten now. It is 0 if
-     * the rewritten table would be no better, so that rewriting comes to an end. As long as a
-     * snapshot may need some of the table, only what was cut off counts: how much else could go is
-     * not known without reading. Deletions do not count above quarantined tables, which may need
-     * them.
+     * Returns the fraction of a table that a rewrite would drop now. It is 0 if a rewrite would
+     * gain nothing, which ensures that rewriting terminates. While a snapshot may need part of the
+     * table, only the cut-off part counts, because the rest cannot be estimated without reading it.
+     * Tombstones do not count if the table overlaps quarantined tables, whose entries they may
+     * shadow.
      */
     static double removable(TableMeta table, Version version, PickerInput input) {
         TableProperties properties = table.properties();
@@ -50,7 +53,7 @@ final class Waste {
         return Math.max(of(table, input.nowMillis()), deletes || expired ? Double.MIN_VALUE : 0);
     }
 
-    /** Returns whether everything in a table has expired, and no range deletion is in it. */
+    /** Returns whether all entries of a table have expired and it has no range tombstone. */
     static boolean isAllExpired(TableMeta table, long nowMillis) {
         TableProperties properties = table.properties();
         return properties.entries() > 0
@@ -60,10 +63,11 @@ final class Waste {
     }
 
     /**
-     * Returns when enough of a table will have expired to make it worth rewriting, or everything
-     * that can expire, whichever comes next; {@link Picker#NEVER} if both are over.
+     * Returns the next time at which either enough of a table has expired to justify a rewrite, or
+     * all its expiring entries have expired. Returns {@link Picker#NEVER} if neither is in the
+     * future.
      *
-     * @param threshold the fraction of the table that is enough
+     * @param threshold the fraction of the table that justifies a rewrite
      */
     static long nextExpiryMillis(TableMeta table, double threshold, long nowMillis) {
         TableProperties properties = table.properties();
@@ -85,9 +89,9 @@ final class Waste {
     }
 
     /**
-     * Returns about which fraction has expired of the entries that can, 0 to 1. It assumes that
-     * they expire at equal intervals. If that is wrong, rewriting the table corrects it, because
-     * afterwards its first entry to expire lies in the future.
+     * Returns the estimated fraction of the expiring entries that have expired, from 0 to 1,
+     * assuming uniformly distributed expiry times. A rewrite corrects a wrong estimate, because
+     * afterwards the table's earliest expiry is in the future.
      */
     private static double expired(TableProperties properties, long nowMillis) {
         if (isExpired(properties, nowMillis)) {

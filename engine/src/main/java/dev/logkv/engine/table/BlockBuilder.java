@@ -9,12 +9,15 @@ import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the data blocks of a table. A block is built in the buffer of the output. If all of it is
- * still there when it ends, it can be compressed in place.
+ * Writes the data blocks of a table. A block is built in the output's buffer, and can be compressed
+ * in place if it is still entirely in that buffer when it ends. Not thread-safe.
  */
 final class BlockBuilder implements AutoCloseable {
 
-    /** A compressed block must be smaller by one part in this many, or it is stored as it is. */
+    /**
+     * Compression must save at least a block's size divided by this, or the block is stored
+     * uncompressed.
+     */
     private static final int GAIN_MIN = 8;
 
     private final FileOutput output;
@@ -36,13 +39,14 @@ final class BlockBuilder implements AutoCloseable {
     }
 
     /**
-     * Returns whether the next entry needs a new block: the present one is full, or there is none.
+     * Returns whether the next entry needs a new block, because the current one is full or there is
+     * none.
      */
     boolean needsNewBlock(long entryBytes) {
         return entries == 0 || output.sectionBytes() + entryBytes > blockBytes;
     }
 
-    /** Begins a block. The index has entered it already. */
+    /** Starts a block, which must already have been added to the index. */
     void start() throws IOException {
         if (compressor != null) {
             output.reserve(IndexLayout.COMPRESSED_BYTES_MAX);
@@ -59,7 +63,7 @@ final class BlockBuilder implements AutoCloseable {
         return offset;
     }
 
-    /** Ends the block, if there is one. */
+    /** Ends the current block, if there is one. */
     void end() throws IOException {
         if (entries == 0) {
             return;
@@ -100,7 +104,7 @@ final class BlockBuilder implements AutoCloseable {
         return compressor.id();
     }
 
-    /** Returns the id of the compressor that some block needs, or 0 if none does. */
+    /** Returns the id of the compressor, or 0 if no block was compressed. */
     byte compression() {
         return anyCompressed && compressor != null ? compressor.id() : 0;
     }

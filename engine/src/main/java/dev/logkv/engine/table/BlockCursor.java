@@ -7,8 +7,8 @@ import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Walks over the entries of one data block at a time, forwards or backwards. {@link TableCursor}
- * chooses the blocks. For one thread.
+ * Iterates over the entries of one data block at a time, forwards or backwards. {@link TableCursor}
+ * chooses the blocks. Not thread-safe.
  */
 final class BlockCursor {
 
@@ -20,32 +20,38 @@ final class BlockCursor {
 
     private MemorySegment bytes = MemorySegment.NULL;
 
-    /** Where the block begins in the bytes, and where the offsets of its entries do. */
+    /**
+     * The offset of the block in {@link #bytes}; {@link #offsets} is that of its array of entry
+     * offsets.
+     */
     private long start;
 
     private long offsets;
     private int entries;
 
-    /** Forwards: where the next entry begins. */
+    /** The offset of the next entry, when moving forwards. */
     private long next;
 
-    /** The numbers of the entries to be visited, exclusive above. */
+    /**
+     * The indexes of the entries left to visit: from {@code low}, inclusive, to {@link #high},
+     * exclusive.
+     */
     private int low;
 
     private int high;
 
-    /** Where the present entry begins. */
+    /** The offset of the current entry. */
     private long entry;
 
-    /** Depends on every byte that was touched, so that no read can be optimized away. */
-    @SuppressWarnings("UnusedVariable") // to be written is all it is for
+    /** Depends on every prefetched byte, so that the compiler cannot eliminate those reads. */
+    @SuppressWarnings("UnusedVariable") // only written, by design
     private int touched;
 
     BlockCursor(TableContents contents) {
         this.contents = contents;
     }
 
-    /** Moves to a block, to visit all of its entries. */
+    /** Moves to a block, with all of its entries left to visit. */
     void enter(int block) {
         if (contents.isMemoryScarce()) {
             contents.blocks().verifyTrusted(block);
@@ -60,32 +66,34 @@ final class BlockCursor {
         high = entries;
     }
 
-    /** Skips the entries before a place. */
+    /** Skips the entries before a key. */
     void startAt(BucketKey place) {
         low = firstAtOrAfter(place, low, high);
         next = entryAt(low);
     }
 
-    /** Skips the entries from a place on. */
+    /** Skips the entries at or after a key. */
     void endAt(BucketKey place) {
         high = firstAtOrAfter(place, low, high);
     }
 
-    /** Does the same as {@link #startAt} for a place that is often right ahead. */
+    /** Like {@link #startAt}, with a fast path if the next entry is already at or after the key. */
     void skipTo(BucketKey place) {
         if (low < high && isBefore(low, place)) {
             startAt(place);
         }
     }
 
-    /** Does the same as {@link #endAt} for a place that is often right ahead. */
+    /**
+     * Like {@link #endAt}, with a fast path if the last remaining entry is already before the key.
+     */
     void skipBackTo(BucketKey place) {
         if (low < high && !isBefore(high - 1, place)) {
             endAt(place);
         }
     }
 
-    /** Moves forwards to the next entry; false if there is none. */
+    /** Moves forwards to the next entry; returns false if there is none. */
     boolean next() {
         if (low == high) {
             return false;
@@ -97,7 +105,7 @@ final class BlockCursor {
         return true;
     }
 
-    /** Moves backwards to the next entry; false if there is none. */
+    /** Moves backwards to the previous entry; returns false if there is none. */
     boolean previous() {
         if (low == high) {
             return false;
@@ -115,16 +123,16 @@ final class BlockCursor {
         return Varlong.read(bytes, entry);
     }
 
-    /** Returns where an entry begins in the present block. */
+    /** Returns the offset of an entry within the current block. */
     int offset(int number) {
         return bytes.get(Layouts.U16, offsets + (long) number * EntryLayout.OFFSET_BYTES) & 0xffff;
     }
 
     /**
-     * Returns the number of the first entry of the block that is not before a place.
+     * Returns the index of the block's first entry at or after a key.
      *
-     * <p>Each step of the search divides the rest into eight parts, not two. It compares more keys,
-     * but there are a third as many steps, and the cache misses of one step overlap.
+     * <p>This is an 8-ary search. It compares more keys than a binary search, but takes a third as
+     * many steps, and the cache misses within a step overlap.
      */
     int firstAtOrAfter(BucketKey place) {
         return firstAtOrAfter(place, 0, entries);
@@ -146,7 +154,7 @@ final class BlockCursor {
         return from;
     }
 
-    /** Brings some entries into the cache. */
+    /** Prefetches every {@code step}-th entry into the CPU cache. */
     private void touch(int from, int to, int step) {
         int sum = 0;
         for (int i = from; i < to; i += step) {

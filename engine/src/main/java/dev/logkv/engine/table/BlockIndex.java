@@ -9,8 +9,9 @@ import dev.logkv.engine.entry.Keys;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The index of a table: which keys each block has, and where the block is. Verified as a whole.
- * Safe for any number of threads.
+ * The block index of a table: the key range and file location of each data block. One checksum
+ * covers the entire index. See {@link IndexLayout} for fences, descriptors and separators.
+ * Thread-safe.
  */
 final class BlockIndex {
 
@@ -22,8 +23,8 @@ final class BlockIndex {
     private final long separators;
 
     /**
-     * @param file the whole file
-     * @throws LogKVException.Corruption if the index is damaged
+     * @param file the entire file
+     * @throws LogKVException.Corruption if the index is corrupt
      */
     BlockIndex(MemorySegment file, TableFooter footer, String name) {
         this(file.asSlice(footer.indexOffset(), footer.indexBytes()), footer);
@@ -50,8 +51,8 @@ final class BlockIndex {
     }
 
     /**
-     * Returns an index that may be damaged. Only blocks that {@link #isPlausible} accepts may be
-     * used, and no separators.
+     * Returns an unverified index, which may be corrupt. The caller may use only blocks that {@link
+     * #isPlausible} accepts, and no separators.
      *
      * @param index the bytes of the index alone
      */
@@ -60,9 +61,9 @@ final class BlockIndex {
     }
 
     /**
-     * Returns an index from a copy of its bytes, whose checksum was verified.
+     * Returns an index over a copy of its bytes, whose checksum the caller has verified.
      *
-     * @throws LogKVException.Corruption if it is damaged nevertheless
+     * @throws LogKVException.Corruption if its content is invalid despite the checksum
      */
     static BlockIndex ofCopy(MemorySegment index, TableFooter footer, String name) {
         BlockIndex copy = new BlockIndex(index, footer);
@@ -71,9 +72,9 @@ final class BlockIndex {
     }
 
     /**
-     * Checks the bytes of an index.
+     * Verifies the checksum of a table's index.
      *
-     * @throws LogKVException.Corruption if they are damaged
+     * @throws LogKVException.Corruption if it does not match
      */
     static void verify(MemorySegment file, TableFooter footer, String name) {
         StoredChecksum.check(
@@ -86,9 +87,9 @@ final class BlockIndex {
     }
 
     /**
-     * Returns whether a block is where blocks can be, and its lengths fit.
+     * Returns whether a block's descriptor is within the data section and has consistent lengths.
      *
-     * @param end where the blocks of the file end at the latest
+     * @param end the offset at or before which all blocks must end
      */
     boolean isPlausible(int block, long end) {
         return offset(block) >= TableHeader.BYTES
@@ -103,7 +104,9 @@ final class BlockIndex {
                 && entriesEnd(block) > 0;
     }
 
-    /** Returns whether a block has a separator, and its fence has the same prefix. */
+    /**
+     * Returns whether a block's separator is within the index and matches the prefix in its fence.
+     */
     private boolean hasSeparator(int block) {
         long keys = bytes.byteSize() - separators;
         long from = IndexLayout.separator(bytes, descriptor(block));
@@ -121,14 +124,14 @@ final class BlockIndex {
     }
 
     /**
-     * Returns how many blocks have a separator before a place. A search for it begins in the last
-     * one.
+     * Returns the number of blocks whose separator is before a key. A search for that key starts in
+     * the last of them.
      */
     int blocksBefore(BucketKey place) {
         return blocksBefore(place, 0);
     }
 
-    /** Does the same if it is known that so many blocks have one. */
+    /** Like {@link #blocksBefore(BucketKey)}, given that the result is at least {@code known}. */
     int blocksBefore(BucketKey place, int known) {
         long prefix = Keys.prefix(place.key());
         int low = known;
@@ -145,11 +148,11 @@ final class BlockIndex {
     }
 
     /**
-     * Returns how many blocks have a separator before a key, using the fences alone: the bucket and
-     * the first bytes of each separator. Only the last of these blocks can have entries on the key.
+     * Returns the number of blocks whose separator is before a key, using only the fences (the
+     * bucket and first bytes of each separator). Only the last of these blocks can contain the key.
      *
-     * @param prefix of the key
-     * @return -1 if the fences do not tell, because a separator has the same first bytes
+     * @param prefix the key's prefix
+     * @return -1 if the fences are inconclusive, because a separator has the same prefix
      */
     int blocksBeforeByFences(int bucket, long prefix) {
         int low = 0;
@@ -175,7 +178,7 @@ final class BlockIndex {
         return order != 0 ? order : Long.compareUnsigned(IndexLayout.prefix(bytes, fence), prefix);
     }
 
-    /** Returns whether the separator of a block is before a place. */
+    /** Returns whether the separator of a block is before a key. */
     boolean isBefore(int block, BucketKey place) {
         return isBefore(block, place, Keys.prefix(place.key()));
     }
@@ -190,7 +193,10 @@ final class BlockIndex {
         return Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), place.key()) < 0;
     }
 
-    /** Returns whether a key is a block's separator, as it is if its versions continue there. */
+    /**
+     * Returns whether a key equals a block's separator, as it does if the key's versions continue
+     * in that block.
+     */
     boolean isSeparator(int block, int bucket, byte[] key) {
         long fence = (long) block * IndexLayout.FENCE_BYTES;
         long separator = separators + IndexLayout.separator(bytes, descriptor(block));
@@ -198,7 +204,7 @@ final class BlockIndex {
                 && Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), key) == 0;
     }
 
-    /** Returns where a block begins in the file. */
+    /** Returns the file offset of a block. */
     long offset(int block) {
         return IndexLayout.offset(bytes, descriptor(block));
     }
@@ -224,7 +230,10 @@ final class BlockIndex {
         return IndexLayout.compression(bytes, descriptor(block));
     }
 
-    /** Returns where in a block the entries end, and where their offsets begin. */
+    /**
+     * Returns the offset within a block at which the entries end and the array of entry offsets
+     * begins.
+     */
     int entriesEnd(int block) {
         long descriptor = descriptor(block);
         return IndexLayout.dataBytes(bytes, descriptor)
@@ -246,15 +255,15 @@ final class BlockIndex {
     }
 
     /**
-     * Returns the last place that an entry of a block can be on.
+     * Returns the inclusive upper bound of a block's keys.
      *
-     * @param last the last place of the table
+     * @param last the upper bound of the table's keys
      */
     BucketKey lastPlace(int block, BucketKey last) {
         return block + 1 < blocks ? separator(block + 1) : last;
     }
 
-    /** Returns where the fences begin in the file. The search for a block reads mostly these. */
+    /** Returns the file offset of the fences, which are most of what a search for a block reads. */
     long fencesOffset() {
         return offset;
     }
@@ -264,7 +273,7 @@ final class BlockIndex {
         return descriptors;
     }
 
-    /** Returns where the descriptor of a block begins in the file. */
+    /** Returns the file offset of a block's descriptor. */
     long descriptorOffset(int block) {
         return offset + descriptor(block);
     }

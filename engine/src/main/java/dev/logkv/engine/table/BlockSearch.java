@@ -11,20 +11,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the data blocks of a table whose footer is lost, which would say where the index is.
+ * Locates the data blocks of a table that has lost its footer, and with it the location of the
+ * index. Used by repair.
  *
- * <p>The descriptors in the index are found by what they say: the first block begins after the
- * header, and each other one where the block before ends. They have the checksums of the blocks.
- * Where the file ends before the last of them, the blocks that they do not describe are found by
- * walking over their entries, as long as the manifest says how many there are: the offsets after
- * the entries of a block say the same as the entries. Then nothing vouches for keys and values.
+ * <p>It first scans for the index's block descriptors, which are recognizable because the first
+ * block starts after the header and each later one starts where the previous one ends. The
+ * descriptors contain the blocks' checksums. If the file is truncated before the last descriptor
+ * and the manifest gives the entry count, the remaining blocks are found by parsing their entries
+ * and matching them against the offset array at the end of each block. No checksum confirms the
+ * keys and values of such blocks.
  */
 final class BlockSearch {
 
-    /** Index and descriptors begin at a multiple of this. */
+    /** Alignment of the index and its descriptors, in bytes. */
     private static final int ALIGNMENT = 16;
 
-    /** So many places that look like an index are looked at: somebody may have made them. */
+    /**
+     * Maximum number of candidate index locations to examine, because crafted data may imitate an
+     * index.
+     */
     private static final int CANDIDATES_MAX = 64;
 
     private static final int INDEX_BYTES_OF_BLOCK =
@@ -35,10 +40,13 @@ final class BlockSearch {
     private final @Nullable TableProperties known;
     private final Consumer<Loss> losses;
 
-    /** Whether there may have been more descriptors than were found last. */
+    /**
+     * Whether the last descriptors found reach the end of the file, so that more may have been
+     * lost.
+     */
     private boolean descriptorsEndWithFile;
 
-    /** What a descriptor says of a block. */
+    /** The fields of a block descriptor. */
     private record Block(
             long offset,
             int storedBytes,
@@ -53,8 +61,8 @@ final class BlockSearch {
     }
 
     /**
-     * @param known what the manifest says of the table, or null
-     * @param losses is told what cannot be found without a footer
+     * @param known the table's properties from the manifest, or null
+     * @param losses receives what cannot be recovered without a footer
      */
     BlockSearch(
             MemorySegment file,
@@ -67,7 +75,7 @@ final class BlockSearch {
         this.losses = losses;
     }
 
-    /** Returns the blocks, or null if there are none to be found. */
+    /** Returns an index of the blocks, or null if none were found. */
     @Nullable SalvagedIndex run() {
         SalvagedIndex found = described();
         long entries = entries(found);
@@ -136,7 +144,9 @@ final class BlockSearch {
         return null;
     }
 
-    /** Returns how many descriptors stand in a row whose blocks do. */
+    /**
+     * Returns the number of consecutive descriptors at an offset that describe contiguous blocks.
+     */
     private int blocksFrom(long descriptors) {
         int blocks = 0;
         long next = TableHeader.BYTES;
@@ -156,8 +166,9 @@ final class BlockSearch {
     }
 
     /**
-     * Returns the compression of the blocks, of which some may not be compressed; -1 if these are
-     * no descriptors of them: none has its checksum, and the first is not as they say either.
+     * Returns the compressor id of the blocks, some of which may be uncompressed. Returns -1 if the
+     * candidate is not the table's index: no block matches its checksum, and the first block does
+     * not match its descriptor either.
      */
     private int compression(long descriptors, int blocks) {
         int compression = -1;
@@ -172,7 +183,10 @@ final class BlockSearch {
         return compression < 0 && blocks > 0 && isOfFirstBlock(descriptors) ? 0 : compression;
     }
 
-    /** Looks at the lengths alone: the only block that is still described may be damaged. */
+    /**
+     * Returns whether a descriptor matches the first block in length and entry count. The checksum
+     * is ignored, because the only block that is still described may be corrupt.
+     */
     private boolean isOfFirstBlock(long descriptor) {
         Block first = walk(TableHeader.BYTES);
         return first != null
@@ -181,10 +195,10 @@ final class BlockSearch {
     }
 
     /**
-     * Adds the blocks after those that are described. These stay as they are: a checksum that one
-     * of them does not have says that it is damaged.
+     * Adds the blocks after the described ones, by parsing them. Described blocks keep their stored
+     * checksums, so that a mismatch still marks them as corrupt.
      *
-     * @param entriesMax how many entries there are in blocks that are not described
+     * @param entriesMax the number of entries in the blocks without a descriptor
      */
     private @Nullable SalvagedIndex walkedAfter(
             @Nullable SalvagedIndex described, long entriesMax) {
@@ -218,12 +232,13 @@ final class BlockSearch {
                 index.compression(block));
     }
 
-    /** Returns the block that begins at an offset, or null if none is there. */
+    /** Parses the block that starts at an offset; returns null if there is no valid block. */
     private @Nullable Block walk(long start) {
         List<Integer> offsets = new ArrayList<>();
         long at = start;
         while (at <= file.byteSize() - EntryLayout.OFFSET_BYTES) {
-            // The first entry begins at 0. No entry begins with two zeros: there is no such kind.
+            // The offset array starts with 0. No entry starts with two zero bytes, because 0 is not
+            // an operation kind.
             if (!offsets.isEmpty() && file.get(Layouts.U16, at) == 0) {
                 long end = at + (long) offsets.size() * EntryLayout.OFFSET_BYTES;
                 return end <= file.byteSize() && isOffsets(at, offsets)
@@ -240,7 +255,10 @@ final class BlockSearch {
         return null;
     }
 
-    /** The checksum is of what is there. */
+    /**
+     * Describes a parsed block. Its checksum is computed from the bytes found, so it confirms
+     * nothing.
+     */
     private Block walked(long offset, int bytes, int entries) {
         int checksum = StoredChecksum.of(file, offset, bytes);
         return new Block(offset, bytes, bytes, checksum, entries, (byte) 0);
@@ -257,7 +275,7 @@ final class BlockSearch {
         return true;
     }
 
-    /** Returns an index as there would be one, without separators. */
+    /** Builds an index of the blocks, without separators. */
     private static MemorySegment index(List<Block> blocks) {
         MemorySegment index = MemorySegment.ofArray(new byte[blocks.size() * INDEX_BYTES_OF_BLOCK]);
         long at = IndexLayout.descriptors(blocks.size());
@@ -277,7 +295,7 @@ final class BlockSearch {
         return index;
     }
 
-    /** Returns a footer that has the blocks, and nothing after them but their index. */
+    /** Returns a substitute footer that describes only the blocks and their index. */
     private TableFooter footer(long indexOffset, int blocks, byte compression) {
         TableProperties properties =
                 known != null

@@ -13,18 +13,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data blocks of an open table. A block is verified when it is first used, and decompressed
- * when it is read. Safe for any number of threads.
+ * The data blocks of an open table. A block is verified on first use, and decompressed when it is
+ * read. Thread-safe.
  *
- * <p>A verified block has the right checksum, and complete entries fill it. So a reader never
- * leaves the block, even in a file that was made to do harm.
+ * <p>A verified block matches its checksum and is exactly filled by complete entries. A reader
+ * therefore never reads outside the block, even in a maliciously crafted file.
  *
- * <p>Blocks that are not compressed are read from the mapping. For a verified block, {@link #base}
- * is one load from an array that is filled without a lock; a race verifies a block twice and stores
- * the same.
+ * <p>Uncompressed blocks are read directly from the mapping. For a verified block, {@link #base} is
+ * one load from an array that is filled without a lock. The race is benign: two threads verify the
+ * block and store the same value.
  *
- * <p>Compressed blocks are decompressed into memory that the garbage collector frees, so they stay
- * readable as long as somebody uses them. {@link InflatedBlocks} keeps the last few.
+ * <p>Compressed blocks are decompressed into garbage-collected memory, so they stay readable as
+ * long as a reader refers to them. {@link InflatedBlocks} caches the most recent ones.
  */
 final class Blocks {
 
@@ -38,18 +38,18 @@ final class Blocks {
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
-    /** What {@link #base} returns for each block; 0 until the block is first used. */
+    /** The result of {@link #base} for each block; 0 until the block is first used. */
     private final long[] bases;
 
-    /** Whether each block was verified. One that is in use without that is trusted. */
+    /** Whether each block has been verified. A block that is in use but not verified is trusted. */
     private final boolean[] verified;
 
     /** Identifies this table in {@link InflatedBlocks}. */
     private final Object id = new Object();
 
     /**
-     * @param trusted whether a block counts as verified without a check; asked at its first use
-     * @param cold loads a block into memory before it is verified
+     * @param trusted whether a block may be used without verification; evaluated on its first use
+     * @param cold loads a block into the page cache before it is verified
      */
     Blocks(
             MemorySegment file,
@@ -69,16 +69,16 @@ final class Blocks {
     }
 
     /**
-     * Returns where a block begins in the file, or {@link #COMPRESSED}.
+     * Returns the file offset of a block, or {@link #COMPRESSED}.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the block is corrupt
      */
     long base(int block) {
         long base = bases[block];
         return base != 0 ? base : firstTouch(block);
     }
 
-    /** Returns the same, or 0 if the block was not used yet. */
+    /** Like {@link #base}, but returns 0 if the block has not been used yet. */
     long knownBase(int block) {
         return block < bases.length ? bases[block] : 0;
     }
@@ -94,15 +94,15 @@ final class Blocks {
                 verify(block, base);
             }
         }
-        MappedReads.settle(); // the index is in the mapping, too
+        MappedReads.settle(); // the index is read through the mapping too
         bases[block] = base;
         return base;
     }
 
     /**
-     * Verifies a block, even if it was trusted so far. Does so once.
+     * Verifies a block even if it has been trusted so far, unless it is already verified.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the block is corrupt
      */
     void verifyTrusted(int block) {
         long base = base(block);
@@ -112,9 +112,9 @@ final class Blocks {
     }
 
     /**
-     * Compares a block with its checksum, although it is trusted or was verified before.
+     * Verifies a block's checksum even if the block is trusted or was verified earlier.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkAgain(int block) {
         boolean wasVerified = verified[block];
@@ -127,9 +127,9 @@ final class Blocks {
     }
 
     /**
-     * Compares a block with its checksum as it is in the file, compressed or not.
+     * Verifies the checksum of a block's stored bytes, without decompressing them.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkStored(int block) {
         StoredChecksum.check(
@@ -149,14 +149,14 @@ final class Blocks {
     }
 
     /**
-     * Returns the data of a compressed block.
+     * Returns the decompressed data of a compressed block.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the block is corrupt
      */
     MemorySegment inflated(int block) {
         MemorySegment last = InflatedBlocks.SHARED.get(id, block);
         if (last != null) {
-            file.get(Layouts.U8, 0); // fails after the table was closed, like every read
+            file.get(Layouts.U8, 0); // throws if the table is closed, like every other read
             return last;
         }
         MemorySegment bytes = inflate(block);

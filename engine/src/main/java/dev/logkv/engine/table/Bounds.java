@@ -9,7 +9,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.Locale;
 
 /**
- * The layout of places in a table: the bounds of all its keys, and those of its range deletions.
+ * Encodes the key bounds in a table file: those of the entire table and those of its range
+ * tombstones.
  *
  * <pre>
  * place   := bucket u32, keyBytes u32, key
@@ -18,19 +19,19 @@ import java.util.Locale;
  */
 final class Bounds {
 
-    /** Bytes of a place before its key. */
+    /** Size of an encoded bound without its key. */
     static final int HEAD_BYTES = 8;
 
     private static final int KEY_BYTES = 4;
 
     private Bounds() {}
 
-    /** Returns the length of a place. */
+    /** Returns the encoded size of a bound. */
     static int bytes(BucketKey place) {
         return HEAD_BYTES + place.key().length;
     }
 
-    /** Writes a place and returns the offset after it. */
+    /** Writes a bound and returns the offset after it. */
     static long write(MemorySegment bytes, long offset, BucketKey place) {
         byte[] key = place.key();
         bytes.set(Layouts.U32, offset, place.bucket());
@@ -40,10 +41,10 @@ final class Bounds {
     }
 
     /**
-     * Reads a place from bytes of which only the checksum was verified.
+     * Reads a bound from bytes whose checksum, but not structure, has been verified.
      *
-     * @param end where the places end at the latest
-     * @throws LogKVException.Corruption if it continues after the end
+     * @param end the offset at or before which the bound must end
+     * @throws LogKVException.Corruption if it extends past {@code end}
      */
     static BucketKey read(MemorySegment bytes, long offset, long end, String name) {
         if (end - offset < HEAD_BYTES) {

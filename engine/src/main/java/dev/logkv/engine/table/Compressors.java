@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the compressor for blocks among the modules that are there. */
+/** Finds block compressors among the installed modules, with {@link ServiceLoader}. */
 public final class Compressors {
 
-    /** A table or an option needs a compressor that is not there; the message says what to do. */
+    /**
+     * Thrown if a table or an option needs a compressor that is not installed. The message names
+     * the module to add.
+     */
     public static final class Missing extends IllegalStateException {
 
         private static final long serialVersionUID = 1;
@@ -24,9 +27,9 @@ public final class Compressors {
     private Compressors() {}
 
     /**
-     * Returns what compresses new tables, or null to store blocks as they are.
+     * Returns the compressor for new tables, or null for no compression.
      *
-     * @throws Missing if its module is not there
+     * @throws Missing if its module is not installed
      */
     public static @Nullable BlockCompressor of(Compression compression) {
         return switch (compression) {
@@ -36,8 +39,8 @@ public final class Compressors {
     }
 
     /**
-     * Returns how the tables of a directory are compressed. The largest one tells: a small one may
-     * have nothing that gets smaller.
+     * Returns the compression that the tables in a directory use. The largest table decides,
+     * because a small one may have no compressible block.
      */
     public static Compression usedIn(Directory directory) throws IOException {
         long largest = 0;
@@ -57,10 +60,10 @@ public final class Compressors {
     }
 
     /**
-     * Returns what reads a table.
+     * Returns the compressor needed to read a table, or null if it needs none.
      *
-     * @param id of the compressor that some block needs, or 0
-     * @throws Missing if there is none of that id
+     * @param id the compressor id in the table's footer, or 0
+     * @throws Missing if no installed compressor has that id
      */
     static @Nullable BlockCompressor forReading(byte id, String name) {
         return id == 0
@@ -73,7 +76,7 @@ public final class Compressors {
     }
 
     private static BlockCompressor find(byte id, String reason) {
-        // Not the loader of the thread: that may be anybody's, the engine has tasks of its own.
+        // Not the context class loader: that of an engine thread may be arbitrary.
         for (BlockCompressor compressor :
                 ServiceLoader.load(BlockCompressor.class, BlockCompressor.class.getClassLoader())) {
             if (compressor.id() == id) {

@@ -15,9 +15,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open table that does not match its checksums: which key ranges are lost, and what is intact.
- * Nothing is lost with the locator, or with a single bit of the index or the range deletions.
- * Unlike {@link TableSalvage}, it accepts nothing that a checksum does not confirm. Thread-safe.
+ * The analysis of an open table that does not match its checksums: which key ranges are lost, and
+ * which entries are intact. A corrupt locator loses no data, nor does a single flipped bit in the
+ * index or the range tombstones. Unlike {@link TableSalvage}, it accepts only data that a checksum
+ * confirms. Thread-safe.
  */
 public final class CorruptTable {
 
@@ -35,7 +36,8 @@ public final class CorruptTable {
         RangeDeletions read = MappedReads.settled(() -> readDeletions(table)).orElse(null);
         this.deletions = read == null ? RangeDeletions.NONE : read;
         table.readWith(index.isWhole() ? index.blocks() : null, read);
-        findLostBlocks(); // even if all is lost: no deletion hides the entries of the catalog
+        findLostBlocks(); // even if the whole table is lost: catalog entries are never covered by a
+                          // range tombstone
         if (read == null) {
             lost.clear();
             lost.add(table.span());
@@ -43,10 +45,10 @@ public final class CorruptTable {
     }
 
     /**
-     * Reads a whole table, including the parts that were verified before. If it is corrupt, its
-     * readers use the corrections from then on.
+     * Verifies an entire table, including the parts that were verified earlier. If it is corrupt,
+     * its readers use the corrected parts from then on.
      *
-     * @return null if it matches its checksums
+     * @return null if the table matches its checksums
      */
     public static @Nullable CorruptTable examine(Table table) {
         try {
@@ -62,7 +64,7 @@ public final class CorruptTable {
         return cause;
     }
 
-    /** Returns the key ranges in which operations are lost, from a key on. */
+    /** Returns the key ranges in which operations are lost, starting at a key. */
     public List<KeySpan> lost(BucketKey from) {
         return lost.stream()
                 .map(span -> span.clippedTo(from, span.to()))
@@ -70,17 +72,17 @@ public final class CorruptTable {
                 .toList();
     }
 
-    /** Returns whether an earlier examination has found the same blocks intact. */
+    /** Returns whether an earlier examination found the same blocks intact. */
     public boolean hasSameLoss(@Nullable CorruptTable earlier) {
         return earlier != null && intact.equals(earlier.intact);
     }
 
-    /** Returns the range deletions from a key on; none if they are lost. */
+    /** Returns the range tombstones starting at a key; empty if they are lost. */
     public List<RangeDeletion> rangeDeletions(BucketKey from) {
         return deletions.visible(from, table.properties().last(), Long.MAX_VALUE);
     }
 
-    /** Returns a cursor over the intact blocks from a key on. It verifies them again. */
+    /** Returns a cursor over the intact blocks, starting at a key. It verifies them again. */
     public EntryCursor intactEntries(BucketKey from) {
         BlockCursor entries = newBlockCursor();
         return new EntryCursor() {
@@ -145,7 +147,9 @@ public final class CorruptTable {
         }
     }
 
-    /** Returns the keys between two intact blocks; -1 stands for an end of the table. */
+    /**
+     * Returns the key range between two intact blocks; -1 stands for the start or end of the table.
+     */
     private KeySpan spanBetween(BlockCursor entries, int before, int after) {
         BucketKey first = table.properties().first();
         BucketKey last = table.properties().last();

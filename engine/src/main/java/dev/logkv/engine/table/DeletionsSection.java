@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The layout of the range deletions of a table, ordered by where they begin.
+ * Encodes the range tombstone section of a table, which is sorted by start key.
  *
  * <pre>
  * deletion := sequence u64, from place, to place      see Bounds
@@ -42,7 +42,7 @@ final class DeletionsSection {
     /**
      * Reads the range deletions of a table.
      *
-     * @throws LogKVException.Corruption if they are damaged
+     * @throws LogKVException.Corruption if they are corrupt
      */
     static List<RangeDeletion> read(MemorySegment file, TableFooter footer, String name) {
         long from = footer.deletionsOffset();

@@ -7,32 +7,32 @@ import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The layout of a data block and of its entries.
+ * The layout of a data block and its entries.
  *
  * <pre>
- * block := entry, one after the other; then u16 for each: where it begins in the block
+ * block := entries, back to back; then a u16 for each: its offset in the block
  * entry := sequence varlong, operation      see Operation
  * </pre>
  */
 final class EntryLayout {
 
-    /** Bytes for each entry in the list of offsets after the last entry. */
+    /** Size of one element of the offset array that follows the entries. */
     static final int OFFSET_BYTES = 2;
 
     private EntryLayout() {}
 
-    /** Returns where the operation of an entry begins. */
+    /** Returns the offset of an entry's operation. */
     static long operation(MemorySegment bytes, long entry) {
         return entry + Varlong.bytesAt(bytes, entry);
     }
 
     /**
-     * Checks what the checksum of a block cannot tell: that complete entries fill the block, and
-     * that its offsets lead to them.
+     * Checks the structure of a block, which a checksum cannot guarantee: complete entries must
+     * fill it exactly, and its offset array must point to them.
      *
      * @param bytes the memory that contains the block
-     * @param start where the block begins there
-     * @throws LogKVException.Corruption otherwise
+     * @param start the offset of the block in that memory
+     * @throws LogKVException.Corruption if the structure is invalid
      */
     static void check(MemorySegment bytes, long start, BlockIndex index, int block, String name) {
         long end = start + index.entriesEnd(block);
@@ -54,7 +54,7 @@ final class EntryLayout {
         }
     }
 
-    /** Returns where an entry ends, or -1 if these bytes are not an entry. */
+    /** Returns the end offset of an entry, or -1 if the bytes are not a valid entry. */
     static long endChecked(MemorySegment bytes, long entry, long end) {
         long sequence = Varlong.readChecked(bytes, entry, end);
         long operation = entry + Varlong.bytes(sequence);

@@ -3,7 +3,10 @@ package dev.logkv.engine.table;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Native memory that is filled from its beginning and moves when it has to grow. */
+/**
+ * An append-only buffer in native memory, reallocated when it has to grow. Confined to the thread
+ * that created it.
+ */
 final class GrowingMemory implements AutoCloseable {
 
     private Arena arena;
@@ -11,14 +14,16 @@ final class GrowingMemory implements AutoCloseable {
     private long size;
 
     /**
-     * @param capacity at first, in bytes, at least 1
+     * @param capacity initial capacity in bytes, at least 1
      */
     GrowingMemory(long capacity) {
         arena = Arena.ofConfined();
         bytes = arena.allocate(capacity);
     }
 
-    /** Adds bytes, which are to be written, and returns where they begin. */
+    /**
+     * Appends space for {@code count} bytes, which the caller must fill, and returns its offset.
+     */
     long extend(long count) {
         long from = size;
         if (from + count > bytes.byteSize()) {
@@ -37,17 +42,16 @@ final class GrowingMemory implements AutoCloseable {
         bytes = copy;
     }
 
-    /** Empties it. */
     void clear() {
         size = 0;
     }
 
-    /** Returns the memory, as it is until the next {@link #extend}. */
+    /** Returns the memory, which is valid until the next {@link #extend}. */
     MemorySegment bytes() {
         return bytes;
     }
 
-    /** Returns how much of it is filled, in bytes. */
+    /** Returns the number of bytes in use. */
     long size() {
         return size;
     }

@@ -5,7 +5,10 @@ import dev.logkv.engine.fs.FileOutput;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/** Collects what the index of a table says about its blocks, and writes the index. */
+/**
+ * Builds the block index of a table while its blocks are written. Confined to the thread that
+ * created it.
+ */
 final class IndexBuilder implements AutoCloseable {
 
     private final GrowingMemory fences = new GrowingMemory(16 << 10);
@@ -14,17 +17,17 @@ final class IndexBuilder implements AutoCloseable {
     private int blocks;
     private long separator;
 
-    /** Returns how many blocks there are. */
+    /** Returns the number of blocks so far. */
     int blocks() {
         return blocks;
     }
 
-    /** Returns how many bytes the index has so far. */
+    /** Returns the size of the index so far, in bytes. */
     long bytes() {
         return fences.size() + descriptors.size() + separators.size();
     }
 
-    /** Begins a block with its separator, which is the beginning of a key. */
+    /** Starts a block with its separator, which is a prefix of the block's first key. */
     void startBlock(int bucket, MemorySegment key, long keyOffset, int keyBytes) {
         long fence = fences.extend(IndexLayout.FENCE_BYTES);
         long prefix = Keys.prefix(key, keyOffset, keyBytes);
@@ -34,7 +37,7 @@ final class IndexBuilder implements AutoCloseable {
         blocks++;
     }
 
-    /** Ends the block that was begun last. */
+    /** Ends the current block. */
     void endBlock(
             long offset,
             int storedBytes,
@@ -58,7 +61,7 @@ final class IndexBuilder implements AutoCloseable {
     /**
      * Writes the index.
      *
-     * @param pageChecksums of the locator
+     * @param pageChecksums the checksums of the locator's pages
      */
     void writeTo(FileOutput output, GrowingMemory pageChecksums) throws IOException {
         output.append(fences.bytes(), 0, fences.size());

@@ -4,7 +4,8 @@ import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The layout of a table's index: which block has what, and where it is.
+ * The layout of a table's block index, which gives the key range and file location of each data
+ * block.
  *
  * <pre>
  * index := fence for each block, descriptor for each block,
@@ -12,7 +13,7 @@ import java.lang.foreign.MemorySegment;
  *
  * fence                                descriptor
  *  0  prefix    u64  Keys.prefix        0  offset        u64  of the block in the file
- *  8  bucket    u32                     8  separator     u64  where it begins, after the first
+ *  8  bucket    u32                     8  separator     u64  offset from the first separator
  * 12  keyBytes  u16                    16  storedBytes   u32  in the file
  * 14  zero      u16                    20  dataBytes     u32  before compression
  *                                      24  checksum      u32  CRC32C of the stored bytes
@@ -21,10 +22,10 @@ import java.lang.foreign.MemorySegment;
  *                                      31  zero          u8
  * </pre>
  *
- * The separator of a block is a bucket and the beginning of a key. All entries of earlier blocks
- * are before it or on it, and no entry of the block is before it. It is the shortest one possible,
- * so that long keys do not make the index long. A search mostly reads only the fences, of which
- * four fit into a cache line.
+ * A block's <i>separator</i> is a bucket and a key prefix. All entries of earlier blocks sort at or
+ * before it, and no entry of the block sorts before it. The shortest possible separator is used, so
+ * that long keys do not make the index large. A <i>fence</i> is the fixed-size start of a
+ * separator. A search reads mostly fences, four of which fit into a cache line.
  */
 final class IndexLayout {
 
@@ -32,8 +33,8 @@ final class IndexLayout {
     static final int DESCRIPTOR_BYTES = 32;
 
     /**
-     * The longest block that is compressed, in bytes; longer ones have one large entry. On disk:
-     * never change. It also limits how much memory a damaged length can ask for.
+     * Maximum size of a block that is compressed, in bytes; larger blocks consist of one large
+     * entry. On disk: never change. It also limits the allocation that a corrupt length can cause.
      */
     static final int COMPRESSED_BYTES_MAX = 256 << 10;
 
@@ -49,17 +50,17 @@ final class IndexLayout {
 
     private IndexLayout() {}
 
-    /** Returns where the descriptors begin. */
+    /** Returns the offset of the descriptors within the index. */
     static long descriptors(long blocks) {
         return blocks * FENCE_BYTES;
     }
 
-    /** Returns where the checksums of the locator's pages begin. */
+    /** Returns the offset of the locator's page checksums within the index. */
     static long pageChecksums(long blocks) {
         return blocks * (FENCE_BYTES + DESCRIPTOR_BYTES);
     }
 
-    /** Returns where the separators begin. */
+    /** Returns the offset of the separators within the index. */
     static long separators(long blocks, long locatorLines) {
         return pageChecksums(blocks) + LocatorLayout.pages(locatorLines) * Integer.BYTES;
     }

@@ -5,21 +5,21 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the last blocks that were decompressed, so that the steps of one read decompress a
- * block only once. All tables of the process share it.
+ * A small cache of recently decompressed blocks, so that the steps of one read decompress a block
+ * only once. All tables in the process share it.
  *
- * <p>It has {@value #BLOCKS_MAX} blocks at most. That is 4 MiB with blocks of 16 KiB, and never
- * more than 64 MiB, because longer blocks are not compressed.
+ * <p>It has at most {@value #BLOCKS_MAX} blocks. That is 4 MiB with 16 KiB blocks, and never more
+ * than 64 MiB, because larger blocks are not compressed.
  *
- * <p>The place of a block follows from its table and its number; a new block replaces the one that
- * was there. Safe for any number of threads, without a lock.
+ * <p>The cache is direct-mapped: a block's slot depends on its table and number, and a new block
+ * replaces the previous one in that slot. Thread-safe and lock-free.
  */
 final class InflatedBlocks {
 
     /** A power of two. */
     static final int BLOCKS_MAX = 256;
 
-    /** The cache of all tables. */
+    /** The instance that all tables share. */
     static final InflatedBlocks SHARED = new InflatedBlocks();
 
     private final AtomicReferenceArray<Inflated> kept = new AtomicReferenceArray<>(BLOCKS_MAX);
@@ -29,7 +29,7 @@ final class InflatedBlocks {
      */
     private record Inflated(Object table, int block, MemorySegment bytes) {}
 
-    /** Returns a block, or null if it has to be decompressed. */
+    /** Returns a cached block, or null on a miss. */
     @Nullable MemorySegment get(Object table, int block) {
         Inflated last = kept.get(slot(table, block));
         return last != null && last.block == block && last.table == table ? last.bytes : null;
@@ -39,7 +39,7 @@ final class InflatedBlocks {
         kept.set(slot(table, block), new Inflated(table, block, bytes));
     }
 
-    /** Returns how much memory the blocks take, in bytes. */
+    /** Returns the total size of the cached blocks, in bytes. */
     long bytes() {
         long bytes = 0;
         for (int i = 0; i < BLOCKS_MAX; i++) {
@@ -49,7 +49,10 @@ final class InflatedBlocks {
         return bytes;
     }
 
-    /** Returns the place of a block: next to its neighbours, and for each table elsewhere. */
+    /**
+     * Returns the slot of a block. Consecutive blocks get consecutive slots, from a different start
+     * for each table.
+     */
     private static int slot(Object table, int block) {
         return (System.identityHashCode(table) + block) & (BLOCKS_MAX - 1);
     }

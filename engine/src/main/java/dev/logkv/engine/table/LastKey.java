@@ -8,7 +8,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** A copy of the last key that was added, which the next one is compared with. */
+/**
+ * A copy of the last key added to a table, used to check the order and to compute separators.
+ * Confined to the thread that created it.
+ */
 final class LastKey implements AutoCloseable {
 
     private final Arena arena = Arena.ofConfined();
@@ -16,7 +19,10 @@ final class LastKey implements AutoCloseable {
     private int bucket = -1;
     private int keyBytes;
 
-    /** Returns less than, equal to or more than zero as this is before, at or after another key. */
+    /**
+     * Returns a negative number, zero or a positive number as this key sorts before, equal to or
+     * after an operation's key.
+     */
     int compareTo(Operation operation) {
         return bucket != operation.bucket()
                 ? Integer.compare(bucket, operation.bucket())
@@ -30,8 +36,8 @@ final class LastKey implements AutoCloseable {
     }
 
     /**
-     * Returns how many bytes of the next key are needed to tell it from this one. Together with its
-     * bucket, these bytes are the shortest place that is after this key and not after the next.
+     * Returns how many bytes of the next key are needed to distinguish it from this one. With its
+     * bucket, they form the shortest separator that is after this key and not after the next.
      */
     int separatorBytes(Operation next) {
         if (bucket != next.bucket()) {

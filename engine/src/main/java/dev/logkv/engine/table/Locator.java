@@ -9,8 +9,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 
 /**
- * The locator of an open table. Each page is verified when it is first used. Safe for any number of
- * threads; a race only verifies a page twice.
+ * The locator of an open table: the hash index that maps a key to its newest entry and also acts as
+ * the table's filter; see {@link LocatorLayout}. Each page is verified on first use. Thread-safe; a
+ * race only verifies a page twice.
  */
 final class Locator {
 
@@ -26,12 +27,12 @@ final class Locator {
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
-    /** The state of each page: one of the three above. */
+    /** The state of each page: {@link #UNTOUCHED}, {@link #TRUSTED} or {@link #VERIFIED}. */
     private final byte[] states;
 
     /**
-     * @param trusted whether a page counts as verified without a check; asked at its first use
-     * @param cold loads a page into memory before it is verified
+     * @param trusted whether a page may be used without verification; evaluated on its first use
+     * @param cold loads a page into the page cache before it is verified
      */
     Locator(
             MemorySegment file,
@@ -55,9 +56,9 @@ final class Locator {
     }
 
     /**
-     * Returns where a line begins in the file.
+     * Returns the file offset of a line.
      *
-     * @throws LogKVException.Corruption if its page is damaged
+     * @throws LogKVException.Corruption if its page is corrupt
      */
     long lineOffset(long line) {
         int page = LocatorLayout.page(line);
@@ -68,8 +69,8 @@ final class Locator {
     }
 
     /**
-     * Returns where the first line for a hash begins in the file, or {@link Table#ABSENT} if nobody
-     * has used its page yet.
+     * Returns the file offset of a hash's home line, or {@link Table#ABSENT} if its page has not
+     * been used yet.
      */
     long knownLine(long hash) {
         long line = LocatorLayout.home(hash, lines);
@@ -78,12 +79,12 @@ final class Locator {
                 : offset + line * LocatorLayout.LINE_BYTES;
     }
 
-    /** Returns where the page of a line begins in the file. */
+    /** Returns the file offset of the page that contains a line. */
     long pageOffset(long line) {
         return offset + (long) LocatorLayout.page(line) * LocatorLayout.PAGE_BYTES;
     }
 
-    /** Returns the length of the page of a line. */
+    /** Returns the length of the page that contains a line. */
     long pageBytes(long line) {
         return pageBytes(LocatorLayout.page(line));
     }
@@ -93,7 +94,7 @@ final class Locator {
         return Math.min(LocatorLayout.PAGE_BYTES, lines * LocatorLayout.LINE_BYTES - from);
     }
 
-    /** Returns the line after another; after the last comes the first. */
+    /** Returns the next line, wrapping around after the last. */
     long next(long line) {
         return line + 1 == lines ? 0 : line + 1;
     }
@@ -112,9 +113,10 @@ final class Locator {
     }
 
     /**
-     * Verifies the page of a line, even if it was trusted so far. Does so once.
+     * Verifies the page of a line even if it has been trusted so far, unless it is already
+     * verified.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the page is corrupt
      */
     void verifyTrusted(long line) {
         int page = LocatorLayout.page(line);

@@ -7,10 +7,13 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects where each key of a table is, and writes the locator once all keys are known. */
+/**
+ * Collects the hash and entry address of each key in a table, and builds the locator once all keys
+ * are known. Confined to the thread that created it.
+ */
 final class LocatorBuilder implements AutoCloseable {
 
-    /** Memory for each key until the locator is written: its hash and its place. */
+    /** Memory per key until the locator is built: its hash and its entry address. */
     private static final int KEY_BYTES = 2 * Long.BYTES;
 
     /** The first chunk is small, for small tables. */
@@ -18,15 +21,15 @@ final class LocatorBuilder implements AutoCloseable {
 
     private static final long CHUNK_BYTES = 256 << 10;
 
-    /** So many misses of the cache are under way at the same time. */
+    /** Keys per prefetch batch, whose cache misses overlap. */
     private static final int KEYS_AT_ONCE = 16;
 
     private final Arena arena = Arena.ofConfined();
 
     /**
-     * The hash and the place of each key. In native memory, so that the heap need not grow with the
-     * number of keys. In chunks, because one area that is copied whenever it grows touches several
-     * times as much fresh memory, which took a tenth of the time of a merge.
+     * The hash and entry address of each key. They are in native memory, so that the heap need not
+     * grow with the number of keys. They are in chunks, because a single buffer that is copied as
+     * it grows touches several times as much fresh memory, which slows compaction.
      */
     private final List<MemorySegment> chunks = new ArrayList<>();
 
@@ -50,15 +53,15 @@ final class LocatorBuilder implements AutoCloseable {
         return keys;
     }
 
-    /** Returns how many bytes the locator will have. */
+    /** Returns the size that the locator will have, in bytes. */
     long bytes() {
         return LocatorLayout.lines(keys()) * LocatorLayout.LINE_BYTES;
     }
 
     /**
-     * Writes the locator.
+     * Builds the locator.
      *
-     * @param target {@link #bytes} of zeros
+     * @param target zeroed memory of {@link #bytes} bytes
      */
     void build(MemorySegment target) {
         long lines = LocatorLayout.lines(keys());
@@ -75,7 +78,7 @@ final class LocatorBuilder implements AutoCloseable {
         }
     }
 
-    /** Brings the lines of some keys into the cache together, instead of one after the other. */
+    /** Prefetches the home lines of a batch of keys, so that their cache misses overlap. */
     private void touch(MemorySegment target, long lines, MemorySegment from, long at, long end) {
         long sum = 0;
         for (long key = at; key < end; key += KEY_BYTES) {

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 /**
- * The layout of a table's locator: a hash table that says where the newest version of each key is.
- * It is filter and index in one. The search for an absent key nearly always reads a single cache
- * line, because no slot there has its tag.
+ * The layout of a table's locator: a hash table that maps each key to the address ({@code place})
+ * of its newest version. It serves as both filter and index. A lookup of an absent key nearly
+ * always reads a single cache line, in which no slot has the key's tag.
  *
  * <pre>
  * locator := lines of 64 bytes, aligned in the file: one for every six keys
@@ -12,8 +12,9 @@ package dev.logkv.engine.table;
  * place   := block number 24 bits | offset of the entry in the block, 16 bits
  * </pre>
  *
- * A key whose line is full goes to the next line with room; after the last line comes the first.
- * The overflow bit is set in the last slot of each line that was passed.
+ * Collisions are resolved by linear probing: a key whose home line is full goes to the next line
+ * with a free slot, wrapping around after the last. The overflow bit is set in the last slot of
+ * each line that a key has passed.
  */
 final class LocatorLayout {
 
@@ -21,15 +22,15 @@ final class LocatorLayout {
     static final int SLOT_BYTES = 8;
     static final int LINE_BYTES = 64;
 
-    /** Keys for each line: three quarters of the slots. */
+    /** Keys per line, for a load factor of three quarters. */
     private static final int KEYS = 6;
 
-    /** Bytes that share a checksum; the last page may be shorter. */
+    /** Size of a page, the unit that one checksum covers. The last page may be shorter. */
     static final int PAGE_BYTES = 4096;
 
     static final int PAGE_LINES = PAGE_BYTES / LINE_BYTES;
 
-    /** Most blocks of a table. */
+    /** Maximum number of blocks in a table. */
     static final int BLOCKS_MAX = (1 << 24) - 1;
 
     static final long OVERFLOW = 1L << 63;
@@ -41,7 +42,7 @@ final class LocatorLayout {
 
     private LocatorLayout() {}
 
-    /** Returns how many lines a locator of so many keys has. */
+    /** Returns the number of lines for the given number of keys. */
     static long lines(long keys) {
         return (keys + KEYS - 1) / KEYS;
     }
@@ -54,7 +55,7 @@ final class LocatorLayout {
         return (int) (line / PAGE_LINES);
     }
 
-    /** Returns the line where the search for a hash begins: it follows from the upper bits. */
+    /** Returns a hash's home line, at which probing starts. It derives from the upper bits. */
     static long home(long hash, long lines) {
         return Math.unsignedMultiplyHigh(hash, lines);
     }
@@ -64,7 +65,7 @@ final class LocatorLayout {
         return hash & TAG_MASK;
     }
 
-    /** Returns the place of an entry: the number of its block, and where it begins there. */
+    /** Returns the address of an entry, made of its block number and its offset in the block. */
     static long place(int block, int offset) {
         return (long) block << BLOCK_SHIFT | offset;
     }
@@ -85,7 +86,7 @@ final class LocatorLayout {
         return slot >>> TAG_SHIFT & TAG_MASK;
     }
 
-    /** Returns the {@linkplain #place place} that a slot leads to. */
+    /** Returns the {@linkplain #place entry address} in a slot. */
     static long placeOf(long slot) {
         return (slot & (1L << TAG_SHIFT) - 1) - (1L << BLOCK_SHIFT);
     }

@@ -8,7 +8,7 @@ import dev.logkv.engine.entry.ReferenceTally;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what is written into a table, for its properties. */
+/** Accumulates the {@link TableProperties} of a table from its entries. Not thread-safe. */
 final class PropertiesTally {
 
     private long entries;
@@ -22,7 +22,10 @@ final class PropertiesTally {
     private long deadBytes;
     private final ReferenceTally references = new ReferenceTally();
 
-    /** Counts an entry; {@code older} says that it is not the first on its key. */
+    /**
+     * Counts an entry; {@code older} is true if it is not the newest version of its key in the
+     * table.
+     */
     void add(byte kind, Operation operation, long sequence, long bytes, boolean older) {
         entries++;
         dataBytes += bytes;
@@ -39,7 +42,7 @@ final class PropertiesTally {
         see(sequence);
     }
 
-    /** Counts an operation whose value lies in a segment. */
+    /** Counts an operation whose value is stored in a value segment. */
     void addReference(long segment, long bytes) {
         references.add(segment, bytes);
     }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The layout of the references of a table: how much of which segments it points to. They follow its
- * bounds.
+ * Encodes the value references of a table: the number and total size of the operations that it
+ * points to in each value segment. They follow the table's bounds in the file.
  *
  * <pre>
  * references := for each segment, ordered by id: segment u64, count u64, bytes u64
@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class ReferencesSection {
 
-    /** Bytes of one reference. */
+    /** Size of one reference. */
     static final int ENTRY_BYTES = 24;
 
     private static final int COUNT = 8;
@@ -32,7 +32,7 @@ final class ReferencesSection {
     }
 
     /**
-     * Reads references from bytes of which only the checksum was verified.
+     * Reads references from bytes whose checksum, but not structure, has been verified.
      *
      * @throws LogKVException.Corruption if they are incomplete or out of order
      */

@@ -11,21 +11,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the data blocks of a table lie that may be damaged, and what their checksums are.
+ * The best available block index of a possibly corrupt table: intact, corrected, unverified or
+ * reconstructed.
  *
- * @param footer as it stands in the file, or what takes its place
+ * @param footer the stored footer, or a substitute
  * @param blocks the index
- * @param isWhole whether its separators may be asked for
- * @param isVouchedFor whether the checksums of the blocks are those that were stored
+ * @param isWhole whether the index is intact or corrected, so that its separators may be used
+ * @param isVouchedFor whether the block checksums are the stored ones rather than recomputed
  */
 record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boolean isVouchedFor) {
 
     /**
-     * Reads the index of a table.
+     * Recovers the index of a table.
      *
-     * @param known what the manifest says of the table, or null
-     * @param isHeaderWhole whether the file begins with the header of that table
-     * @param losses takes what is missing
+     * @param known the table's properties from the manifest, or null
+     * @param isHeaderWhole whether the file starts with an intact header of that table
+     * @param losses receives the corruption found
      * @throws LogKVException.Corruption if no block can be found
      */
     static SalvagedIndex of(
@@ -51,7 +52,7 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
         return of(file, name, footer, losses);
     }
 
-    /** Reads the index of a table whose footer is known. */
+    /** Recovers the index of a table whose footer is known. */
     static SalvagedIndex of(
             MemorySegment file, String name, TableFooter footer, Consumer<Loss> losses) {
         try {
@@ -71,7 +72,8 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
                     BlockIndex blocks = BlockIndex.ofCopy(mended, footer, name);
                     return new SalvagedIndex(footer, blocks, true, true);
                 } catch (LogKVException.Corruption _) {
-                    // It was more than a bit: each block is held against what is said of it.
+                    // More than one bit is corrupt: each block will be checked against its
+                    // unverified descriptor.
                 }
             }
         }

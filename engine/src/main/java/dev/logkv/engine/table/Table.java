@@ -23,22 +23,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table that is open for reading. Its file is mapped, and each part is verified when it is first
- * used. Safe for any number of threads.
+ * An SSTable that is open for reading. Its file is memory-mapped, and each part is verified on
+ * first use. Thread-safe.
  *
- * <p>A table lives as long as the arena that owns its mapping. Access after that throws {@link
- * IllegalStateException}.
+ * <p>A table is usable as long as the arena that owns its mapping is open. Later access throws
+ * {@link IllegalStateException}.
  *
- * <p>Every read may find damage and then throws {@link LogKVException.Corruption}. It never returns
- * a wrong value, and never "absent" for a key that is there. If the device cannot read a page, the
- * access throws {@link InternalError}, as with every mapping.
+ * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. A read never
+ * returns a wrong value, and never reports an existing key as absent. If the disk cannot read a
+ * page, the access throws {@link InternalError}, as with any mapping.
  */
 public final class Table {
 
-    /** What {@link #find} returns if there is no entry that the reader may see. */
+    /**
+     * Returned by {@link #find} if the table has no entry for the key that is visible to the
+     * reader.
+     */
     public static final long ABSENT = -1;
 
-    /** What {@link #guess} returns if one line does not tell. */
+    /** Returned by {@link #guess} if one locator line is inconclusive. */
     public static final long UNKNOWN = -2;
 
     /** Enough for the footer and the bounds, unless their keys are unusually long. */
@@ -54,7 +57,7 @@ public final class Table {
     private final @Nullable Residency residency;
     private volatile boolean fresh;
 
-    // Made when first used. A race makes them twice, which does no harm.
+    // Created on first use. The race is benign: two threads may each create an instance.
     private volatile @Nullable TableContents contents;
     private volatile @Nullable RangeDeletions deletions;
 
@@ -93,13 +96,14 @@ public final class Table {
     }
 
     /**
-     * Opens a table. Reads only its header, footer and bounds. The file is closed again; the
-     * mapping stays. Engine threads only.
+     * Opens a table, reading only its header, footer and bounds. The file descriptor is closed
+     * again; the mapping remains. Engine threads only.
      *
      * @param storeId the store that the table must belong to, or null for any
-     * @param arena shared; owns the mapping, even if this fails
-     * @param residency tells whether memory is scarce, or null if it never is
-     * @throws LogKVException.Corruption if header or footer are damaged, or of another table
+     * @param arena a shared arena that owns the mapping, even if this method fails
+     * @param residency reports whether memory is scarce, or null if it never is
+     * @throws LogKVException.Corruption if the header or footer is corrupt or belongs to another
+     *     table
      * @throws LogKVException.UnsupportedFormat if a newer release wrote the table
      * @throws IllegalStateException if the table needs a {@link BlockCompressor} that is missing
      */
@@ -114,10 +118,10 @@ public final class Table {
     }
 
     /**
-     * Opens a table that this process has just written and synced. Its pages are still in memory,
-     * so its parts count as verified as long as all tables fit into memory, and a merge finds them
-     * there. That saves a quarter of the time of the merge that reads the table next. The next open
-     * of the store verifies it as usual.
+     * Opens a table that this process has just written and synced. Its pages are still in the page
+     * cache, so its blocks and locator are trusted without verification as long as all tables fit
+     * into memory. A compaction still verifies the checksum of each block that it reads. After the
+     * store is reopened, the table is verified as usual.
      */
     public static Table openFresh(
             Directory directory, long number, UUID storeId, Arena arena, Residency residency)
@@ -146,8 +150,8 @@ public final class Table {
     }
 
     /**
-     * Reads the two ends of a file into memory, and nothing else. A page fault in the mapping would
-     * read up to megabytes around them, for each table of a store that is opened.
+     * Loads only the two ends of a file into the page cache. A page fault in the mapping would read
+     * ahead up to megabytes, for every table of a store that is being opened.
      */
     private static void readEnds(StoreFile file) throws IOException {
         MemorySegment page = MemorySegment.ofArray(new byte[END_BYTES]);
@@ -155,7 +159,7 @@ public final class Table {
         file.read(Math.max(0, file.size() - END_BYTES), page);
     }
 
-    /** Opens a table whose file is mapped, whatever the file is called. */
+    /** Opens a table whose file is already mapped. The file may have any name. */
     public static Table of(
             MemorySegment bytes,
             String name,
@@ -178,7 +182,7 @@ public final class Table {
         return storeId;
     }
 
-    /** Returns whether {@link #rangeDeletions} has any: most tables have none. */
+    /** Returns whether the table has any {@link #rangeDeletions}. Most tables have none. */
     public boolean hasRangeDeletions() {
         return hasRangeDeletions;
     }
@@ -196,65 +200,70 @@ public final class Table {
     }
 
     /**
-     * Finds the newest operation on a key that a reader may see. Ignores range deletions. Allocates
-     * nothing, unless the block is compressed or memory is scarce.
+     * Finds the newest operation on a key that is visible to a reader. Ignores range deletions.
+     * Allocates nothing, unless the block is compressed or memory is scarce.
      *
-     * @param hash of the bucket and the key
-     * @param sequenceMax the newest sequence number that the reader may see
-     * @return a place for {@link #read} and {@link #sequenceAt}, or {@link #ABSENT}
+     * @param hash the hash of the bucket and the key
+     * @param sequenceMax the newest sequence number visible to the reader
+     * @return an entry address for {@link #read} and {@link #sequenceAt}, or {@link #ABSENT}
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax) {
         return contents().find(hash, bucket, key, sequenceMax);
     }
 
     /**
-     * Does the same as {@link #find}, for the oldest table that a reader asks.
+     * Like {@link #find}, but optimized for the oldest table that a read searches.
      *
-     * <p>If a key is absent, the locator saves the read of a block. If the key is present and
-     * memory is scarce, the locator costs one more read from the device: the locators of the oldest
-     * tables are the largest, and their pages are evicted before they are needed again. The fences
-     * of the index are much smaller and stay in memory. So while most of the last keys were
-     * present, and the fences tell which block a key is in, this reads only that block.
+     * <p>If a key is absent, the locator saves a block read. If the key is present and memory is
+     * scarce, the locator costs an extra disk read: the oldest tables have the largest locators,
+     * whose pages are evicted before they are needed again. The index's fences are much smaller and
+     * stay in memory. So while most recent lookups have found their key, and the fences identify
+     * the key's block, this method bypasses the locator and reads only that block.
      */
     public long findLast(long hash, int bucket, byte[] key, long sequenceMax) {
         return contents().findLast(hash, bucket, key, sequenceMax);
     }
 
     /**
-     * Returns where in {@link #bytes} the search for a key begins to read, or {@link #ABSENT} if it
-     * has to do more than that first. Reads nothing there.
+     * Returns the offset in {@link #bytes} of the first locator line that a lookup reads, for
+     * prefetching. Returns {@link #ABSENT} if that line must be loaded or verified first. Does not
+     * read the line.
      */
     public long locatorAt(long hash) {
         return contents().locatorAt(hash);
     }
 
     /**
-     * Returns the place of an entry that is probably on a key, {@link #ABSENT} if there is none for
-     * certain, or {@link #UNKNOWN}. Reads only a line of the locator.
+     * Returns the address of an entry that probably has the key, {@link #ABSENT} if the key is
+     * certainly absent, or {@link #UNKNOWN}. Reads only one locator line.
      */
     public long guess(long hash) {
         return contents().guess(hash);
     }
 
-    /** Returns where in {@link #bytes} a place is, or a negative number if it is not there. */
+    /**
+     * Returns the offset in {@link #bytes} of an entry address, for prefetching. Returns a negative
+     * number if the block is compressed or has not been used yet.
+     */
     public long offsetOf(long place) {
         return contents().offsetOf(place);
     }
 
     /**
-     * Returns what {@link #find} does if a place was guessed right; else {@link #ABSENT}, or a
-     * newer version was found there than the reader may see.
+     * Completes a lookup from the result of {@link #guess}. Returns the same as {@link #find} if
+     * the guess was right. {@link #ABSENT} means that the guess was wrong, or that all versions of
+     * the key are too new for the reader.
      */
     public long findAt(long guess, int bucket, byte[] key, long sequenceMax) {
         return contents().findAt(guess, bucket, key, sequenceMax);
     }
 
-    /** Moves a view to the operation at a place, and returns the view. */
+    /** Positions a reusable {@code view} at the operation at an entry address, and returns it. */
     public Operation read(long place, Operation view) {
         return contents().read(place, view);
     }
 
-    /** Returns the sequence number of the operation at a place. */
+    /** Returns the sequence number of the operation at an entry address. */
     public long sequenceAt(long place) {
         return contents().sequenceAt(place);
     }
@@ -283,28 +292,32 @@ public final class Table {
     }
 
     /**
-     * Returns a cursor over the operations between two places.
+     * Returns a cursor over the operations in a key range.
      *
-     * @param from the first place, inclusive, or null for the beginning
-     * @param to the last place, exclusive, or null for the end
+     * @param from the lower bound, inclusive, or null for none
+     * @param to the upper bound, exclusive, or null for none
      */
     public TableCursor cursor(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
         return new TableCursor(contents(), from, to, reversed, null);
     }
 
     /**
-     * Returns a cursor over all operations from a place on, for a merge: what it reads is loaded
-     * before, whether memory is scarce or not. Others may have taken it, and a merge that waits for
-     * the device in a page fault keeps every thread waiting that the garbage collector stops.
+     * Returns a cursor for a compaction, which reads from a key to the end. It loads data into the
+     * page cache before accessing it, whether or not memory is scarce. The pages may have been
+     * evicted, and a thread in a page fault delays the garbage collector's safepoint, and with it
+     * all other threads.
      *
-     * @param from the first place, inclusive, or null for the beginning
+     * @param from the lower bound, inclusive, or null for none
      */
     public TableCursor cursorForMerge(@Nullable BucketKey from) {
         TableContents read = contents();
         return new TableCursor(read, from, null, false, read.beginMerge());
     }
 
-    /** Returns about how many operations lie between two places; a block has dozens. */
+    /**
+     * Estimates the number of operations in a key range. The resolution is one block, typically
+     * dozens of operations.
+     */
     public double estimateCount(BucketKey from, BucketKey to) {
         if (from.compareTo(properties().last()) > 0) {
             return 0;
@@ -314,7 +327,7 @@ public final class Table {
         return (double) properties().entries() * blocks / Math.max(1, index.blocks());
     }
 
-    /** Returns some places that divide the operations evenly, from the first one on. */
+    /** Returns up to {@code count} evenly spaced keys, starting at the beginning of the table. */
     public Stream<BucketKey> places(int count) {
         BlockIndex index = contents().index();
         int blocks = index.blocks();
@@ -324,10 +337,10 @@ public final class Table {
     }
 
     /**
-     * Reads the whole file and checks every byte, the order of the entries, and that the locator
-     * leads to them. Takes as long as reading the file, and needs memory for one block only.
+     * Reads the entire file and verifies every byte, the order of the entries, and that the locator
+     * points to them. Takes as long as reading the file, and needs memory for only one block.
      *
-     * @throws LogKVException.Corruption if anything is not as a writer leaves it
+     * @throws LogKVException.Corruption if anything differs from what a correct writer produces
      */
     public void verify() {
         inspect(
@@ -341,8 +354,8 @@ public final class Table {
     }
 
     /**
-     * Reads the whole file and compares it with its checksums. Takes a small part of the time of
-     * {@link #verify}, which looks at each entry, too.
+     * Reads the entire file and verifies its checksums. Much faster than {@link #verify}, which
+     * also checks each entry.
      *
      * @throws LogKVException.Corruption if anything has changed since the table was written
      */
@@ -354,26 +367,27 @@ public final class Table {
                 });
     }
 
-    /** Does the same, also for the parts that were verified before. */
+    /** Like {@link #checkSums}, but includes the parts that were verified earlier. */
     public void checkSumsAgain() {
         new Table(this).checkSums();
     }
 
     /**
-     * How many entries could be read.
+     * The numbers of readable entries in a table.
      *
-     * @param before those before the place where the table is cut
-     * @param after those from that place on
+     * @param before entries before the key at which the table is cut
+     * @param after entries at or after that key
      */
     public record Entries(long before, long after) {}
 
     /**
-     * Checks the same as {@link #verify}, but goes on after damage.
+     * Like {@link #verify}, but reports corruption and continues.
      *
-     * @param place where the table is cut, or null
-     * @param separated takes the operations from that place on whose values are outside the table
-     * @param problems takes each damaged part once, with what cannot be read because of it
-     * @param progress is told how many bytes of the file were read
+     * @param place the key at which the table is cut, or null
+     * @param separated receives the operations at or after that key whose values are in the value
+     *     log
+     * @param problems receives each corrupt part once, with the data that it makes unreadable
+     * @param progress receives the number of bytes read so far
      */
     public Entries inspect(
             @Nullable BucketKey place,
@@ -383,18 +397,21 @@ public final class Table {
         return new TableInspection(this, place, separated, problems).run(progress);
     }
 
-    /** Returns the keys that the entries and range deletions may be on. */
+    /** Returns the key range that the entries and range deletions may cover. */
     public KeySpan span() {
         return span(properties().first(), properties().last(), Integer.MAX_VALUE);
     }
 
-    /** Returns the keys that the entries of consecutive blocks may be on, corrupt or not. */
+    /** Returns the key range that consecutive blocks may cover, whether or not they are corrupt. */
     KeySpan spanOfBlocks(BlockIndex index, int first, int last) {
         BucketKey from = BucketKey.later(index.separator(first), properties().first());
         return span(from, index.lastPlace(last, properties().last()), last);
     }
 
-    /** Includes the upper bound unless the locator shows that no block up to the last has it. */
+    /**
+     * Returns a key range that includes its upper bound, unless the locator shows that no block up
+     * to {@code lastBlock} contains that key.
+     */
     private KeySpan span(BucketKey from, BucketKey to, int lastBlock) {
         try {
             long hash = KeyHash.of(hashSeed(), to.bucket(), to.key());
@@ -407,16 +424,18 @@ public final class Table {
         }
     }
 
-    /** Returns the keys of the block that a cursor of this table is in, or has failed to enter. */
+    /**
+     * Returns the key range of the block that a cursor of this table is in, or has failed to enter.
+     */
     public KeySpan spanAt(TableCursor cursor) {
         return spanOfBlocks(cursor.index(), cursor.block(), cursor.block());
     }
 
     /**
-     * Makes readers of a corrupt table verify every block again, and read around what is lost.
+     * Makes readers of a corrupt table verify every block again and bypass the lost parts.
      *
-     * @param index intact or corrected; null if it is lost
-     * @param rangeDeletions intact or corrected; null if they are lost
+     * @param index the intact or corrected index; null if it is lost
+     * @param rangeDeletions the intact or corrected range deletions; null if they are lost
      */
     void readWith(@Nullable BlockIndex index, @Nullable RangeDeletions rangeDeletions) {
         fresh = false;
@@ -424,17 +443,17 @@ public final class Table {
         deletions = rangeDeletions;
     }
 
-    /** Returns unverified contents that use another index than the stored one. */
+    /** Returns unverified contents that use the given index instead of the stored one. */
     TableContents contentsWith(BlockIndex index) {
         return new TableContents(bytes, footer, index, name, compressor, residency, false);
     }
 
-    /** Returns the whole file, which is mapped. */
+    /** Returns the mapping of the entire file. */
     public MemorySegment bytes() {
         return bytes;
     }
 
-    /** Loads a section into memory before its first use. */
+    /** Loads a section into the page cache before its first use. */
     private void load(long offset, long count) {
         if (residency != null && count > 0) {
             residency.load(name, bytes, offset, count);

@@ -12,23 +12,23 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a table, and the search for one by its key. Made when a table is first used, once
- * its index is verified. Safe for any number of threads.
+ * The index, locator and data blocks of an open {@link Table}, and the point lookup over them.
+ * Created on the table's first use, after its index has been verified. Thread-safe.
  */
 final class TableContents {
 
-    /** What {@link #newest} returns if the entry is on another key. */
+    /** Returned by {@link #newest} if the entry has a different key. */
     private static final long OTHER_KEY = -2;
 
     /** Returned instead of a block number if the block is not known. */
     private static final int UNKNOWN = -1;
 
-    /** The index is loaded in pieces of this size; those that are in memory already are skipped. */
+    /** The index is loaded in chunks of this size; chunks already in the page cache are skipped. */
     private static final long PIECE_BYTES = 32 << 10;
 
     /**
-     * For so many searches the fences count as in memory once they were: to ask for all of them
-     * takes a quarter of a get, and each get uses them.
+     * The fences are checked for page cache residency once per this many searches. The check is a
+     * large part of the cost of a get, and every get uses the fences, so they are rarely evicted.
      */
     private static final int FENCE_SEARCHES = 64;
 
@@ -46,16 +46,13 @@ final class TableContents {
     private final Blocks blocks;
     private final ColdPages coldBlocks;
 
-    /**
-     * Absent keys minus present keys among the last reads of {@link #findLast}. Races may lose
-     * some.
-     */
+    /** Misses minus hits among the recent calls of {@link #findLast}. Races may lose updates. */
     private int absences;
 
-    /** How often the fences were searched. Races may lose some. */
+    /** The number of searches in the fences. Races may lose updates. */
     private int fenceSearches;
 
-    /** Whether the index is verified. Threads that race may each verify it. */
+    /** Whether the index is verified. Racing threads may each verify it. */
     private boolean indexVerified;
 
     private boolean mayBypassLocator;
@@ -71,9 +68,9 @@ final class TableContents {
     }
 
     /**
-     * As above, with an index that was read already.
+     * Creates the contents with an index that has already been read.
      *
-     * @param fresh whether this process has written the table just now
+     * @param fresh whether this process has just written the table
      */
     TableContents(
             MemorySegment file,
@@ -104,8 +101,8 @@ final class TableContents {
     }
 
     /**
-     * Returns whether parts count as verified. Once memory is scarce they do not: a page may have
-     * been evicted and read again.
+     * Returns whether blocks and locator pages may be used without verification. That ends once
+     * memory is scarce, because a page may then have been evicted and read back from disk.
      */
     private boolean isTrusted() {
         return fresh && !isMemoryScarce();
@@ -126,8 +123,8 @@ final class TableContents {
     /**
      * See {@link Table#find}.
      *
-     * @throws LogKVException.Corruption also if the locator points outside the blocks although its
-     *     checksum is right
+     * @throws LogKVException.Corruption also if the locator has a valid checksum but points outside
+     *     the blocks
      */
     long find(long hash, int bucket, byte[] key, long sequenceMax) {
         try {
@@ -139,7 +136,10 @@ final class TableContents {
         }
     }
 
-    /** Makes searches use the index where the locator fails. Call it before sharing this. */
+    /**
+     * Makes lookups fall back to the index where the locator is corrupt. Must be called before this
+     * object is shared.
+     */
     TableContents bypassingLocator() {
         mayBypassLocator = true;
         return this;
@@ -175,7 +175,8 @@ final class TableContents {
     }
 
     /**
-     * Returns the only block that a key can be in, or {@link #UNKNOWN} if the fences do not tell.
+     * Returns the only block that can contain a key, or {@link #UNKNOWN} if the fences are
+     * inconclusive.
      */
     private int blockOf(int bucket, byte[] key) {
         verifyIndex();
@@ -300,7 +301,7 @@ final class TableContents {
         return residency != null && residency.isScarce();
     }
 
-    /** Loads a block for a scan, with the blocks after it, if memory is scarce. */
+    /** Loads a block for a scan, with read-ahead, if memory is scarce. */
     void loadForScan(int block) {
         if (isMemoryScarce()) {
             coldBlocks.load(index.offset(block), index.storedBytes(block));
@@ -308,11 +309,11 @@ final class TableContents {
     }
 
     /**
-     * Loads the index for the next step of a merge, and verifies it if it was not in memory. One
-     * merge at a time.
+     * Loads the index for the next compaction step, and verifies it if it was not in the page
+     * cache. Only one compaction may read the table at a time.
      *
-     * @return what loads the blocks for that step, see {@link #loadForMerge}
-     * @throws LogKVException.Corruption if the index is damaged
+     * @return the block loader for that step, see {@link #loadForMerge}
+     * @throws LogKVException.Corruption if the index is corrupt
      */
     ColdPages beginMerge() {
         if (load(footer.indexOffset(), footer.indexBytes())) {
@@ -323,11 +324,11 @@ final class TableContents {
     }
 
     /**
-     * Loads a block for a compaction, with the blocks after it, and compares it with its checksum:
-     * what a compaction reads wrong would get a new one.
+     * Loads a block for a compaction, with read-ahead, and verifies its checksum. Otherwise the
+     * compaction would copy corrupt data under a new, valid checksum.
      *
-     * @param cold from {@link #beginMerge}
-     * @throws LogKVException.Corruption if it is damaged
+     * @param cold the result of {@link #beginMerge}
+     * @throws LogKVException.Corruption if the block is corrupt
      */
     void loadForMerge(int block, ColdPages cold) {
         cold.load(index.offset(block), index.storedBytes(block));
@@ -343,10 +344,10 @@ final class TableContents {
 
     /**
      * Verifies the index of a table that this process has just written, once memory is scarce. Must
-     * be called before the index is used: a damaged fence would make a key look absent. Scans load
-     * the index in pieces, too, because a page fault reads megabytes.
+     * be called before the index is used, because a corrupt fence would make a key appear absent.
+     * It loads the index in chunks, for scans too, because a page fault would read ahead megabytes.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if the index is corrupt
      */
     void verifyIndex() {
         if (!indexVerified && isMemoryScarce()) {
@@ -367,10 +368,11 @@ final class TableContents {
     }
 
     /**
-     * Returns the place of the newest version of a key that a reader may see, {@link Table#ABSENT}
-     * if all are too new, or {@link #OTHER_KEY} if the entry is on another key.
+     * Returns the address of the newest version of a key that is visible to a reader, {@link
+     * Table#ABSENT} if all versions are too new, or {@link #OTHER_KEY} if the entry has a different
+     * key.
      *
-     * @param place of the newest version of the key, or of an entry on another key
+     * @param place the address of the key's newest version, or of an entry with a different key
      */
     private long newest(long place, int bucket, byte[] key, long sequenceMax) {
         int block = LocatorLayout.block(place);
@@ -384,20 +386,24 @@ final class TableContents {
             return OTHER_KEY;
         }
         long next = Operation.endOf(bytes, operation);
-        // The end of this block's entries would be a stricter limit. But it is in the index, and
-        // reading it would cost each read one more cache miss.
+        // The end of this block's entries would be a stricter limit, but reading it from the index
+        // would cost every read another cache miss.
         if (next > (base == Blocks.COMPRESSED ? bytes.byteSize() : blocksEnd)) {
             throw misled("to what is no entry of block " + block);
         }
         return sequence <= sequenceMax ? place : older(block, next, bucket, key, sequenceMax);
     }
 
-    /** Searches the older versions of a key, from an entry on, in its block and those after it. */
+    /**
+     * Searches the older versions of a key, starting at an entry and continuing into later blocks.
+     */
     private long older(int from, long fromEntry, int bucket, byte[] key, long sequenceMax) {
         long entry = fromEntry;
         int first = from;
         int step = 1;
-        while (step > 0) { // many snapshots keep many versions: gallop over their blocks
+        while (step
+                > 0) { // many snapshots keep many versions: use exponential search over their
+                       // blocks
             boolean isTooNew = startsTooNew(first + step, bucket, key, sequenceMax);
             first += isTooNew ? step : 0;
             step = isTooNew ? 2 * step : step / 2;
@@ -466,7 +472,7 @@ final class TableContents {
         return base == Blocks.COMPRESSED ? blocks.inflated(block) : file;
     }
 
-    /** Returns where a block begins in {@link #bytes}. */
+    /** Returns the offset of a block in {@link #bytes}. */
     static long start(long base) {
         return base == Blocks.COMPRESSED ? 0 : base;
     }

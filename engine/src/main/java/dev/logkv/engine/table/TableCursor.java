@@ -7,11 +7,11 @@ import dev.logkv.engine.fs.ColdPages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the operations of a table, without its range deletions. A view that was copied from
- * {@link #operation} stays readable after the cursor has moved on.
+ * An iterator over the point operations of a table; it omits range tombstones. A view copied from
+ * {@link #operation} stays readable after the cursor has moved on. Not thread-safe.
  *
- * <p>The index is searched only for the bound at which the cursor starts. The other bound is
- * compared with each block that the cursor reaches, so a short scan does not pay for it.
+ * <p>The index is searched only for the starting bound. The other bound is compared with each block
+ * that the cursor reaches, so a short scan does not pay for a second search.
  */
 public final class TableCursor implements EntryCursor {
 
@@ -20,21 +20,27 @@ public final class TableCursor implements EntryCursor {
     private final BlockCursor entries;
     private final boolean reversed;
 
-    /** Loads the blocks for a merge, else null. */
+    /** The block loader if this cursor is for a compaction, otherwise null. */
     private final @Nullable ColdPages cold;
 
-    /** The bounds that still matter, and the blocks that are still to be visited. */
+    /**
+     * The bounds that still apply; {@link #firstBlock} to {@link #lastBlock} are the blocks left to
+     * visit.
+     */
     private @Nullable BucketKey from;
 
     private @Nullable BucketKey to;
     private int firstBlock;
     private int lastBlock;
 
-    /** Whether the cursor is in a block: the first of these, or the last if it is reversed. */
+    /**
+     * Whether the cursor is in a block: {@link #firstBlock}, or {@link #lastBlock} if it is
+     * reversed.
+     */
     private boolean entered;
 
     /**
-     * @param cold loads the blocks for a merge, else null
+     * @param cold the block loader for a compaction, otherwise null
      */
     TableCursor(
             TableContents contents,
@@ -70,7 +76,7 @@ public final class TableCursor implements EntryCursor {
         }
     }
 
-    /** Returns whether the next block is in the range, and notes if the range ends in it. */
+    /** Returns whether the next block is in the range, and records if the range ends in it. */
     private boolean hasBlock() {
         if (firstBlock > lastBlock) {
             return false;
@@ -99,7 +105,7 @@ public final class TableCursor implements EntryCursor {
         }
     }
 
-    /** Returns the inclusive upper bound of that block's keys, given that of the table. */
+    /** Returns the inclusive upper bound of the current block's keys, given that of the table. */
     public BucketKey lastPlaceOfBlock(BucketKey lastOfTable) {
         return index.lastPlace(block(), lastOfTable);
     }
@@ -133,10 +139,10 @@ public final class TableCursor implements EntryCursor {
     }
 
     /**
-     * Moves to the next operation that is not before a place, or, if reversed, to the next one that
-     * is before it. If the place was passed already, this does the same as {@link #next}.
+     * Moves to the next operation at or after a key or, if reversed, to the next one before it. If
+     * the cursor has already passed the key, this is the same as {@link #next}.
      *
-     * @return false when there is none left
+     * @return false if no operation is left
      */
     public boolean seek(BucketKey place) {
         if (reversed) {

@@ -16,8 +16,9 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * Prints a table in words: its properties, its blocks with their entries, its locator and its range
- * deletions. What is printed was checked; where a part is damaged the output ends with an error.
+ * Prints a table as text: its properties, its blocks with their entries, its locator and its range
+ * deletions. Everything printed has been verified; at a corrupt part, the output ends with an
+ * error.
  */
 public final class TableDump {
 
@@ -34,9 +35,9 @@ public final class TableDump {
     /**
      * Prints a table.
      *
-     * @throws dev.logkv.LogKVException.Corruption if some part of it is damaged
+     * @throws dev.logkv.LogKVException.Corruption if any part of it is corrupt
      * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote it
-     * @throws IOException if the file cannot be read, or the output not be written
+     * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
         try (Arena arena = Arena.ofConfined()) {

@@ -3,7 +3,9 @@ package dev.logkv.engine.table;
 import dev.logkv.engine.codec.NumberedName;
 import java.util.OptionalLong;
 
-/** Names of table files: the number, zero-padded so that a listing sorts, and {@code .table}. */
+/**
+ * The names of table files: a number, zero-padded so that names sort in order, and {@code .table}.
+ */
 public final class TableFiles {
 
     private static final String KIND = ".table";
@@ -14,7 +16,7 @@ public final class TableFiles {
         return NumberedName.of(number, KIND);
     }
 
-    /** Returns the number in a table's name, or nothing for another file. */
+    /** Returns the number in a table's name, or empty for any other file. */
     public static OptionalLong number(String name) {
         return NumberedName.number(name, KIND);
     }

@@ -17,23 +17,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The footer of a table: what the table contains, and where. It is the last {@value #BYTES} bytes
- * of the file. The sections follow one another, so their places follow from their lengths. Byte
- * map: docs/format/table.md.
+ * The footer of a table: its properties and the locations of its sections, in the last {@value
+ * #BYTES} bytes of the file. The sections are contiguous, so their offsets derive from their
+ * lengths. Format: docs/format/table.md.
  *
- * @param properties of the table
- * @param hashSeed of {@link dev.logkv.engine.codec.KeyHash} for the locator
- * @param keys how many different keys there are
- * @param blocks how many data blocks there are
- * @param compression id of the compressor that some block needs, or 0
- * @param locatorOffset where the locator begins
- * @param locatorLines how many lines the locator has
+ * @param properties the table's properties
+ * @param hashSeed the locator's seed for {@link dev.logkv.engine.codec.KeyHash}
+ * @param keys the number of distinct keys
+ * @param blocks the number of data blocks
+ * @param compression id of the compressor, or 0 if no block is compressed
+ * @param locatorOffset file offset of the locator
+ * @param locatorLines the number of lines in the locator
  * @param indexBytes length of the index
  * @param indexChecksum CRC32C of the index
  * @param deletionsBytes length of the range deletions
  * @param deletionsChecksum CRC32C of the range deletions
- * @param boundsBytes length of the bounds and of the references after them
- * @param boundsChecksum CRC32C of both
+ * @param boundsBytes length of the bounds and the value references after them
+ * @param boundsChecksum CRC32C of the bounds and the value references
  */
 record TableFooter(
         TableProperties properties,
@@ -50,7 +50,7 @@ record TableFooter(
         long boundsBytes,
         int boundsChecksum) {
 
-    /** Bytes of the footer. On disk: never change. */
+    /** Size of the footer. On disk: never change. */
     static final int BYTES = 256;
 
     private static final int ENTRIES = 40;
@@ -89,12 +89,12 @@ record TableFooter(
         return deletionsOffset() + deletionsBytes;
     }
 
-    /** Returns where the footer itself begins. */
+    /** Returns the file offset of the footer itself. */
     long offset() {
         return boundsOffset() + boundsBytes;
     }
 
-    /** Writes this footer to the start of bytes that are zero. */
+    /** Writes this footer at the start of a zeroed buffer. */
     void write(MemorySegment bytes, UUID storeId, long number) {
         Envelope.write(
                 bytes, Envelope.KIND_TABLE_FOOTER, TableHeader.VERSION, BYTES, storeId, number);
@@ -125,18 +125,19 @@ record TableFooter(
     }
 
     /**
-     * Reads the footer at the end of a file's bytes, and the bounds before it.
+     * Reads the footer at the end of a file, and the bounds before it.
      *
-     * @param file the whole file; everything after its header may be damaged
-     * @throws LogKVException.Corruption if there is no footer of that table, or it does not fit
+     * @param file the entire file; everything after its header may be corrupt
+     * @throws LogKVException.Corruption if there is no valid footer of that table, or its sections
+     *     do not fit the file
      */
     static TableFooter read(MemorySegment file, String name, UUID storeId, long number) {
         return read(file, check(file, name, storeId, number), name);
     }
 
     /**
-     * Returns the id of the compressor that some block of a table needs, 0 if none does, or -1 if
-     * the footer is damaged or missing.
+     * Returns the id of a table's compressor, 0 if no block is compressed, or -1 if the footer is
+     * corrupt or missing.
      */
     static byte compressionOf(StoreFile file) throws IOException {
         MemorySegment bytes = MemorySegment.ofArray(new byte[BYTES]);
@@ -161,12 +162,13 @@ record TableFooter(
     }
 
     /**
-     * Reads a footer that may be damaged. Corrects a single flipped bit. Replaces damaged bounds by
-     * those that the manifest has, or by the widest ones.
+     * Reads a footer that may be corrupt, and corrects a single flipped bit. Corrupt bounds are
+     * replaced by those in the manifest, or by the widest possible ones.
      *
-     * @param known what the manifest says about the table, or null
-     * @param losses is told about the damage
-     * @throws LogKVException.Corruption if there is more damage, or the footer is of another table
+     * @param known the table's properties from the manifest, or null
+     * @param losses receives the corruption found
+     * @throws LogKVException.Corruption if the footer cannot be corrected, or belongs to another
+     *     table
      */
     static TableFooter salvage(
             MemorySegment file,
@@ -209,7 +211,9 @@ record TableFooter(
         }
     }
 
-    /** Returns the bytes of the footer, if they are a footer of that table. */
+    /**
+     * Returns the bytes of the footer, after checking that they are a valid footer of that table.
+     */
     private static MemorySegment check(MemorySegment file, String name, UUID storeId, long number) {
         long base = file.byteSize() - BYTES;
         if (base < TableHeader.BYTES) {

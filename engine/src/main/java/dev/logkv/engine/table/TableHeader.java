@@ -4,18 +4,21 @@ import dev.logkv.engine.codec.Envelope;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 
-/** What a table begins with: the envelope of all files, padded with zeros. */
+/**
+ * The header of a table file: the {@link Envelope} that all store files start with, padded with
+ * zeros.
+ */
 final class TableHeader {
 
-    /** Bytes of the header; the first block follows. On disk: never change. */
+    /** Size of the header; the first block follows it. On disk: never change. */
     static final int BYTES = 64;
 
-    /** Newest version that this release reads, and the one that it writes. */
+    /** The newest format version that this release reads, and the one that it writes. */
     static final short VERSION = 1;
 
     private TableHeader() {}
 
-    /** Writes a header to the start of bytes that are zero. */
+    /** Writes a header at the start of a zeroed buffer. */
     static void write(MemorySegment bytes, UUID storeId, long number) {
         Envelope.write(bytes, Envelope.KIND_TABLE, VERSION, BYTES, storeId, number);
         Envelope.seal(bytes, BYTES);

@@ -17,9 +17,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all of a table and checks what reads rely on, beyond the checksums: that blocks and padding
- * fill the file, entries are whole and in order, separators separate, the locator leads to the
- * newest version of each key and to nothing else, and the properties are what was counted.
+ * The full verification of a table. In addition to the checksums, it checks the invariants that
+ * reads rely on:
+ *
+ * <ul>
+ *   <li>Blocks and padding fill the data section.
+ *   <li>Entries are complete and in order, and each separator is between its blocks' keys.
+ *   <li>The locator points to the newest version of each key, and to nothing else.
+ *   <li>The stored properties match the entries.
+ * </ul>
  */
 final class TableInspection {
 
@@ -31,7 +37,7 @@ final class TableInspection {
     private final Operation operation = new Operation();
     private final PropertiesTally tally = new PropertiesTally();
 
-    /** The entry before, and the first on a key. */
+    /** The table's first key; {@link #last} is the key of the previous entry. */
     private @Nullable BucketKey first;
 
     private @Nullable BucketKey last;
@@ -40,15 +46,18 @@ final class TableInspection {
     private long entriesBefore;
     private long entriesAfter;
 
-    /** Whether the locator can be asked, and whether there is nothing to report yet. */
+    /**
+     * Whether the locator is intact; {@link #isWhole} is whether no problem has been found so far.
+     */
     private boolean locatorIsWhole = true;
 
     private boolean isWhole = true;
 
     /**
-     * @param cutFrom the first place that matters, or null for all
-     * @param separated takes the operations from there on whose values are not in the table
-     * @param problems takes what is wrong; may throw it
+     * @param cutFrom the key at which the table is cut, or null
+     * @param separated receives the operations at or after that key whose values are in the value
+     *     log
+     * @param problems receives each problem; it may throw to end the inspection
      */
     TableInspection(
             Table table,
@@ -62,7 +71,7 @@ final class TableInspection {
         this.problems = problems;
     }
 
-    /** Reads everything; returns how many entries could be read. */
+    /** Inspects the entire table; returns the numbers of readable entries. */
     Table.Entries run(LongConsumer progress) {
         try {
             attempt(() -> contents(table.contents(), progress));
@@ -79,7 +88,10 @@ final class TableInspection {
         return new Table.Entries(entriesBefore, entriesAfter);
     }
 
-    /** Makes a check, and reports damage instead of failing, so that the other checks follow. */
+    /**
+     * Runs a check and reports corruption instead of throwing it, so that the other checks still
+     * run.
+     */
     private void attempt(Runnable check) {
         attempt(check, TableInspection::unknownLoss);
     }
@@ -97,7 +109,10 @@ final class TableInspection {
         return Loss.anywhere(problem.file(), problem.offset(), problem.problem(), Loss.UNKNOWN);
     }
 
-    /** Returns what cannot be read for damage to a block, or to what leads to its entries. */
+    /**
+     * Returns the data lost through corruption in a block, or in the structures that point to its
+     * entries.
+     */
     private Loss loss(BlockIndex index, int block, LogKVException.Corruption problem) {
         if (problem.offset() >= footer.locatorOffset()) {
             return unknownLoss(problem);
@@ -222,18 +237,19 @@ final class TableInspection {
         }
     }
 
-    /** Returns whether the locator leads from a key to its newest version. */
+    /** Returns whether the locator maps a key to its newest version. */
     private boolean leadsTo(TableContents contents, BucketKey key, long place) {
         long hash = KeyHash.of(footer.hashSeed(), key.bucket(), key.key());
         try {
             return contents.find(hash, key.bucket(), key.key(), Long.MAX_VALUE) == place;
         } catch (LogKVException.Corruption problem) {
-            // In another block, of a key with an equal tag: that is reported when its turn comes.
+            // The corruption is in another block, reached through a tag collision. It is reported
+            // when that block is checked.
             return problem.offset() < footer.locatorOffset();
         }
     }
 
-    /** Checks that the locator has a slot for each key; that they lead there was seen before. */
+    /** Checks that the locator has exactly one slot per key. Their targets were checked earlier. */
     private void slots(Locator locator) {
         long slots = 0;
         for (long line = 0; line < footer.locatorLines(); line++) {

@@ -5,23 +5,24 @@ import dev.logkv.engine.entry.ValueReference;
 import java.util.List;
 
 /**
- * What a table says about itself. Its footer has this, and so does the manifest.
+ * The statistics and key bounds of a table, stored both in its footer and in the manifest.
  *
- * @param entries how many operations it has, without range deletions
- * @param tombstones how many of them are deletes
- * @param expiring how many of them expire
- * @param expiryMinMillis when the first of those expires, in milliseconds since the epoch; 0 if
- *     there are none
- * @param expiryMaxMillis when the last of those expires; 0 if there are none
- * @param rangeDeletions how many range deletions it has
- * @param first the first key, or where the first range deletion begins if that is before it
- * @param last the last key, or where the last range deletion ends if that is after it
- * @param sequenceMin the least sequence number; 0 in the last level, where no reader needs them
- * @param sequenceMax the greatest sequence number
+ * @param entries the number of operations, excluding range deletions
+ * @param tombstones the number of entries that are tombstones
+ * @param expiring the number of entries that have an expiry time
+ * @param expiryMinMillis the earliest expiry time, in milliseconds since the epoch; 0 if there is
+ *     none
+ * @param expiryMaxMillis the latest expiry time; 0 if there is none
+ * @param rangeDeletions the number of range deletions
+ * @param first the first key, or the start of the first range deletion if that is earlier
+ * @param last the last key, or the end of the last range deletion if that is later
+ * @param sequenceMin the lowest sequence number; 0 in the bottom level, where those that no reader
+ *     needs are zeroed
+ * @param sequenceMax the highest sequence number
  * @param fileBytes length of the file
- * @param dataBytes bytes of all entries, before compression
- * @param deadBytes length of tombstones, and of entries that only old snapshots can see
- * @param references how much of which segments the table points to, ordered by id
+ * @param dataBytes total size of all entries, before compression
+ * @param deadBytes total size of tombstones and of entries that only old snapshots can see
+ * @param references how much the table points to in each value segment, ordered by segment id
  */
 public record TableProperties(
         long entries,

@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a table that may be damaged: those of all blocks that are whole. Opening it reads
- * every block once and tells what is lost; what it shows afterwards was checked, unless {@link
- * #isVouchedFor} says that it could not be.
+ * A cursor over the intact blocks of a possibly corrupt table, for repair. Opening it reads every
+ * block once and reports what is lost. The entries that it returns have been verified against their
+ * checksums, unless {@link #isVouchedFor} is false.
  *
- * <p>Where the blocks are is for {@link SalvagedIndex} to find out. The locator is not needed, and
- * of header and footer one is enough. Engine threads only; for one thread.
+ * <p>{@link SalvagedIndex} locates the blocks. The locator is not needed, and either the header or
+ * the footer suffices. Engine threads only; not thread-safe.
  */
 public final class TableSalvage implements EntryCursor {
 
@@ -46,17 +46,20 @@ public final class TableSalvage implements EntryCursor {
     private final BitSet whole = new BitSet();
     private final List<RangeDeletion> deletions;
 
-    /** The block that the cursor is in, and whether it is in one. */
+    /** The current block, valid while {@link #entered} is true. */
     private int block = -1;
 
     private boolean entered;
 
-    /** The last place of the whole blocks so far. */
+    /** The last key of the intact blocks examined so far. */
     private @Nullable BucketKey last;
 
     private long lastSequence;
 
-    /** As far as is known from the entries: of what is read in place of a footer. */
+    /**
+     * This and {@link #logSegmentMax} are also updated from the entries, because the footer may be
+     * a substitute.
+     */
     private long sequenceMax;
 
     private long logSegmentMax;
@@ -92,13 +95,13 @@ public final class TableSalvage implements EntryCursor {
     }
 
     /**
-     * Opens a table and reads all of it.
+     * Opens a table and examines all of it.
      *
-     * @param known what the manifest says of it, or null
-     * @param from the first place that matters, or null for all
-     * @param arena shared; owns the mapping, also when this fails
-     * @param losses takes what is missing
-     * @return null if nothing of it can be read
+     * @param known the table's properties from the manifest, or null
+     * @param from the key at which the table is cut, or null
+     * @param arena a shared arena that owns the mapping, even if this method fails
+     * @param losses receives what is lost
+     * @return null if no part of the table is readable
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static @Nullable TableSalvage open(
@@ -124,7 +127,9 @@ public final class TableSalvage implements EntryCursor {
         return null;
     }
 
-    /** Says that all of a table is lost, of which the manifest may tell something. */
+    /**
+     * Returns the loss of an entire table, with its size and key range if the manifest has them.
+     */
     public static Loss all(
             String name, long offset, String problem, @Nullable TableProperties known) {
         return known == null
@@ -138,7 +143,7 @@ public final class TableSalvage implements EntryCursor {
                         known.last());
     }
 
-    /** Returns whether the file begins with the header of the table, and tells if it does not. */
+    /** Returns whether the file starts with the header of this table, and reports a loss if not. */
     private static boolean checkHeader(
             MemorySegment bytes, String name, long number, UUID storeId, Consumer<Loss> losses) {
         try {
@@ -170,7 +175,7 @@ public final class TableSalvage implements EntryCursor {
         }
     }
 
-    /** Returns the range deletions, from the first place that matters on. */
+    /** Returns the range deletions, clipped to the part of the table after the cut. */
     public List<RangeDeletion> rangeDeletions() {
         return from == null
                 ? deletions
@@ -186,41 +191,40 @@ public final class TableSalvage implements EntryCursor {
     }
 
     /**
-     * Returns whether the checksums of the blocks were there. If not, lengths and order of the
-     * entries were checked, and keys and values may be anything.
+     * Returns whether the blocks' stored checksums were available. If not, only the lengths and
+     * order of the entries were checked, and keys and values may be corrupt.
      */
     public boolean isVouchedFor() {
         return vouchedFor;
     }
 
-    /** Returns the greatest sequence number that the table may have. */
+    /** Returns the highest sequence number that the table may contain. */
     public long sequenceMax() {
         return sequenceMax;
     }
 
     /**
-     * Returns the greatest number of a segment of the log that the table points to; 0 if there is
-     * none.
+     * Returns the highest number of a log segment that the table points to, or 0 if there is none.
      */
     public long logSegmentMax() {
         return logSegmentMax;
     }
 
-    /** Returns what compresses the blocks, or null if nothing does. */
+    /** Returns the table's compressor, or null if it is uncompressed. */
     public @Nullable BlockCompressor compressor() {
         return compressor;
     }
 
-    /** Returns how long the file is, in bytes. */
+    /** Returns the length of the file, in bytes. */
     public long fileBytes() {
         return bytes.byteSize();
     }
 
-    /** Finds out whether a block is whole, and tells what is lost if it is not. */
+    /** Checks whether a block is intact, and reports the loss if not. */
     private void examine(int number) {
         BucketKey after = separatorAfter(number);
         if (from != null && indexIsWhole && after.compareTo(from) < 0) {
-            return; // all of it is cut off
+            return; // the entire block is cut off
         }
         try {
             if (!index.isPlausible(number, footer.locatorOffset())) {

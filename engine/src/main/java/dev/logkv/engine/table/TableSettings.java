@@ -6,13 +6,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How tables of a store are written.
+ * The settings with which a store's tables are written.
  *
- * @param storeId the store they belong to
- * @param hashSeed of {@link dev.logkv.engine.codec.KeyHash}, the same for all tables of a store
- * @param blockBytes when a data block is full, in bytes, 256 to 32,768; a block with one large
- *     entry is as large as that
- * @param compressor compresses blocks, or null to store them as they are
+ * @param storeId id of the store that the tables belong to
+ * @param hashSeed the seed for {@link dev.logkv.engine.codec.KeyHash}, the same for all tables of a
+ *     store
+ * @param blockBytes target size of a data block, 256 to 32,768 bytes; a larger entry gets a larger
+ *     block to itself
+ * @param compressor the block compressor, or null for no compression
  */
 public record TableSettings(
         UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
@@ -20,10 +21,13 @@ public record TableSettings(
     private static final int BLOCK_BYTES_MIN = 256;
     private static final int BLOCK_BYTES_MAX = 32 << 10;
 
-    /** Large enough that the index over the blocks is small, small enough to verify in passing. */
+    /**
+     * The default block size: large enough to keep the index small, and small enough to verify a
+     * block during a read.
+     */
     public static final int BLOCK_BYTES = 16 << 10;
 
-    /** The same where a get mostly reads its block from the device. */
+    /** The block size for stores in which a get usually reads its block from disk. */
     private static final int COLD_BLOCK_BYTES = 4 << 10;
 
     public TableSettings {
@@ -39,8 +43,8 @@ public record TableSettings(
     }
 
     /**
-     * Returns the settings for tables that do not fit into memory. Compressed blocks stay as they
-     * are: smaller ones would be much less compressed.
+     * Returns the settings for tables that do not fit into memory. With compression the block size
+     * is unchanged, because smaller blocks would compress much worse.
      */
     public TableSettings forColdTables() {
         return compressor != null || blockBytes <= COLD_BLOCK_BYTES

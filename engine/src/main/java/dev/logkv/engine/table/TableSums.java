@@ -3,13 +3,16 @@ package dev.logkv.engine.table;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Layouts;
 
-/** Compares all parts of a table with their checksums, and what has none with zeros. */
+/**
+ * Verifies the checksums of all parts of a table, and that the padding, which has no checksum, is
+ * zero.
+ */
 final class TableSums {
 
     private TableSums() {}
 
     /**
-     * Reads the whole file.
+     * Reads and verifies the entire file.
      *
      * @throws LogKVException.Corruption if anything in it has changed since it was written
      */
@@ -29,9 +32,9 @@ final class TableSums {
     }
 
     /**
-     * Checks what lies between the last block and the locator.
+     * Checks the padding between the last block and the locator.
      *
-     * @param from where the last block ends
+     * @param from the end offset of the last block
      */
     static void checkPadding(Table table, long from) {
         long to = table.footer().locatorOffset();

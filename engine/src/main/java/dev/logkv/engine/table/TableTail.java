@@ -12,7 +12,10 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what follows the data blocks of a table: locator, index, range deletions, footer. */
+/**
+ * Writes the sections that follow the data blocks of a table: locator, index, range deletions,
+ * bounds and footer.
+ */
 final class TableTail {
 
     private final FileOutput output;
@@ -26,10 +29,10 @@ final class TableTail {
     }
 
     /**
-     * Writes all of it.
+     * Writes all these sections and returns the table's properties.
      *
-     * @param deletions in the order of their section
-     * @param compression id of the compressor that some block needs, or 0
+     * @param deletions the range deletions, sorted by {@link DeletionsSection#ORDER}
+     * @param compression id of the compressor, or 0 if no block is compressed
      */
     TableProperties write(
             TableSettings settings,
@@ -53,7 +56,7 @@ final class TableTail {
         output.startSection();
         for (RangeDeletion deletion : deletions) {
             int bytes = DeletionsSection.bytes(deletion);
-            int at = output.reserve(bytes); // which may replace the buffer
+            int at = output.reserve(bytes); // before buffer(): it may replace the buffer
             DeletionsSection.write(output.buffer(), at, deletion);
             output.advance(bytes);
         }
@@ -109,14 +112,14 @@ final class TableTail {
 
     private void place(BucketKey place) throws IOException {
         int bytes = Bounds.bytes(place);
-        int at = output.reserve(bytes); // first, see above
+        int at = output.reserve(bytes); // before buffer(), as above
         Bounds.write(output.buffer(), at, place);
         output.advance(bytes);
     }
 
     private void footer(TableFooter footer, TableSettings settings, long number)
             throws IOException {
-        int at = output.reserve(TableFooter.BYTES); // first, see above
+        int at = output.reserve(TableFooter.BYTES); // before buffer(), as above
         MemorySegment bytes = output.buffer().asSlice(at, TableFooter.BYTES);
         bytes.fill((byte) 0);
         footer.write(bytes, settings.storeId(), number);

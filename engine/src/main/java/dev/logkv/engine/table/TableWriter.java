@@ -18,22 +18,23 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one table, from the first key to the last. Engine threads only; for one thread.
+ * Writes one SSTable from operations in key order, like RocksDB's {@code TableBuilder}. Engine
+ * threads only; confined to the thread that created it.
  *
  * <p>The table is complete once {@link #finish} has returned. Its name is durable only after the
- * directory was synced. Closing without finishing deletes the file.
+ * directory has been synced. Closing without finishing deletes the file.
  *
- * <p>Entries are copied as they are in their source, and written in large pieces. What the end of
- * the file says about them stays in memory until then: 16 bytes for each key, and about 50 bytes
- * and a short key for each block.
+ * <p>Entries are copied without re-encoding and written in large chunks. The data for the locator
+ * and the index stays in memory until the end: 16 bytes per key, and about 50 bytes plus a short
+ * key per block.
  */
 public final class TableWriter implements AutoCloseable {
 
     private static final long NO_SEQUENCE = -1;
 
     /**
-     * How many bytes each key counts at least in {@link #bytes}. This ends a table of very short
-     * keys early, so that writing it never needs more memory than the table may have bytes.
+     * Minimum bytes that each key counts for in {@link #bytes}. This ends a table of very short
+     * entries early, so that writing it never needs more memory than the table's size limit.
      */
     private static final long KEY_WEIGHT_BYTES = 48;
 
@@ -62,7 +63,7 @@ public final class TableWriter implements AutoCloseable {
         this.block = new BlockBuilder(output, index, settings);
     }
 
-    /** Creates the file of a table. There must be no file with that number. */
+    /** Creates the file of a table. No file with that number may exist. */
     public static TableWriter create(Directory directory, long number, TableSettings settings)
             throws IOException {
         StoreFile file = directory.create(TableFiles.name(number));
@@ -85,8 +86,8 @@ public final class TableWriter implements AutoCloseable {
     }
 
     /**
-     * Adds an operation that is not a range deletion. Operations must arrive in internal order: by
-     * bucket and key, and the versions of one key from the newest to the oldest.
+     * Adds an operation other than a range deletion. Operations must arrive in internal order: by
+     * bucket and key, and the versions of one key from newest to oldest.
      *
      * @param sequence its sequence number, or 0 if no reader needs it any more
      */
@@ -123,10 +124,10 @@ public final class TableWriter implements AutoCloseable {
     }
 
     /**
-     * Adds a put whose value is in a segment.
+     * Adds a put with a pointer to its value in a value segment.
      *
      * @param segment see {@link dev.logkv.engine.entry.SegmentId}
-     * @param offset of the value in the segment
+     * @param offset the offset of the value in the segment
      * @param checksum CRC32C of the value
      */
     public void addSeparated(
@@ -141,10 +142,10 @@ public final class TableWriter implements AutoCloseable {
     }
 
     /**
-     * Adds a put, with a value that was in a segment until now.
+     * Adds a put and inlines its value, which was previously in a value segment.
      *
      * @param values the memory that contains the value
-     * @param offset of the value there
+     * @param offset the offset of the value in that memory
      */
     public void addWhole(Operation operation, long sequence, MemorySegment values, long offset)
             throws IOException {
@@ -165,7 +166,7 @@ public final class TableWriter implements AutoCloseable {
         output.advance(sequenceBytes + bytes);
     }
 
-    /** Checks the order, and enters the next entry into its block, the index and the locator. */
+    /** Checks the order, and registers the next entry with its block, the index and the locator. */
     private void start(byte kind, Operation operation, long sequence, long entryBytes)
             throws IOException {
         int order = lastKey.compareTo(operation);
@@ -221,8 +222,8 @@ public final class TableWriter implements AutoCloseable {
     }
 
     /**
-     * Returns about how long the file would be if it were finished now, in bytes. Returns more if
-     * keys are so short that the memory for them is the limit.
+     * Returns the approximate file size if the table were finished now, in bytes. The result is
+     * higher if entries are so short that the memory per key is the limit.
      */
     public long bytes() {
         return Math.max(
@@ -236,9 +237,9 @@ public final class TableWriter implements AutoCloseable {
     }
 
     /**
-     * Does the same.
+     * Like {@link #finish()}, but syncs the file only if requested.
      *
-     * @param isSynced false if the table is deleted before anything refers to it
+     * @param isSynced false for a temporary table that is deleted before anything refers to it
      */
     public TableProperties finish(boolean isSynced) throws IOException {
         if (finished) {

@@ -20,8 +20,8 @@ import java.time.InstantSource;
 import java.util.Locale;
 
 /**
- * What flushes and merges have in common: what they work on, whether they should, and how their
- * results are installed.
+ * The parts of a store that flushes and compactions share, with helpers to check whether they
+ * should run and to install their results.
  */
 public record CompactionContext(
         Directory directory,
@@ -38,30 +38,37 @@ public record CompactionContext(
         InstantSource clock,
         Measures measures) {
 
-    /** How long to wait for space on the device. */
+    /** Delay before a retry when the disk is full. */
     static final long SPACE_RETRY_MILLIS = 500;
 
-    /** What tables take beside their entries, at least. */
+    /** Minimum allowance for table overhead in addition to the entries. */
     private static final long SPACE_RESERVE_BYTES = 64 << 10;
 
-    /** Returns whether the store still wants its tables changed. */
+    /**
+     * Returns whether flushes and compactions should run: the store is neither read-only nor
+     * closed.
+     */
     boolean isWanted() {
         return !health.isReadOnly() && !health.isClosed();
     }
 
-    /**
-     * Returns what a flush or a merge asks whether to go on: not once the store is being closed.
-     */
+    /** Returns a progress that cancels a flush or compaction once the store is closing. */
     Progress progress() {
         return new Progress(health::isClosed);
     }
 
-    /** Shows readers the present version, if an error kept it from them. Before anything else. */
+    /**
+     * Publishes the current version to readers if an earlier error prevented that. A task must call
+     * this first.
+     */
     void show() {
         tables.show(state, reclaimer);
     }
 
-    /** Makes a result part of the store, and gives back the space of what it has made needless. */
+    /**
+     * Installs the result of a flush or compaction, and reclaims the space of the files that it
+     * made obsolete.
+     */
     void install(Outcome outcome) throws IOException {
         tables.install(outcome, state, reclaimer);
         throttle.look();
@@ -79,10 +86,10 @@ public record CompactionContext(
     }
 
     /**
-     * Returns whether what failed, after it had written so many bytes, may have failed for want of
-     * space: those bytes are free again by now. The operating system's message may be in any
-     * language, and the free space may be no more than a guess: either will do. That is no fault of
-     * the store: it waits.
+     * Returns whether work that failed after writing the given number of bytes may have run out of
+     * disk space. Those bytes have been freed again by now. The operating system's message may be
+     * localized and the reported free space may be only an estimate, so either sign is accepted. A
+     * full disk is not a task failure: the task waits for space.
      */
     boolean isSpaceLow(IOException failure, long bytes) throws IOException {
         return FullDevice.isReasonOf(failure)

@@ -27,21 +27,25 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Runs what the picker chooses, one step after the other, until nothing is left to do. */
+/**
+ * The background compaction task of a store. It executes the steps that the {@link Picker} chooses,
+ * one at a time, until no work is left. It also serves manual compactions and writers that wait for
+ * disk space.
+ */
 public final class CompactionTask implements Task {
 
-    /** A store that was not written to for so long is idle, and is tidied up further. */
+    /** A store with no writes for this long is idle, and is compacted more eagerly. */
     private static final long IDLE_MILLIS = 1_000;
 
     /**
-     * A store to which no more was written in a second is tidied up like an idle one: merges
-     * disturb nobody, and it may go on like that for as long as the program runs.
+     * A store with at most this many bytes written per second is compacted like an idle one.
+     * Compactions do not disturb such a load, and it may last for the life of the process.
      */
     private static final long LITTLE_BYTES = 16 << 10;
 
     private static final long AT_ONCE = 0;
 
-    /** When to look again whether a writer has left something to flush. */
+    /** Polling interval while a writer waits for a flush, or a flush has just been requested. */
     private static final long SOON_MILLIS = 5;
 
     private final CompactionContext context;
@@ -54,41 +58,47 @@ public final class CompactionTask implements Task {
     private final Containment containment;
     private final Scrub scrub;
 
-    /** Those who wait until all is merged that was there, by the numbers of their requests. */
+    /** The callers of {@link #compact} that are waiting, by request number. */
     private final Waiters waiters = new Waiters();
 
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong steps = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
-    /** Whether nobody writes, as the task saw it when it last looked, before the snapshots. */
+    /**
+     * Whether the store was idle at the task's last check. Set before the task reads the snapshots.
+     */
     private volatile boolean idle;
 
-    // The task's own.
+    // The remaining fields are confined to the task.
 
-    /** What is asked for, or null if nothing is. */
+    /** The scope of the manual compaction in progress, or null if there is none. */
     private @Nullable Backlog backlog;
 
-    /** The last request that it was made for. Those that came later have theirs after it. */
+    /** The last request that the backlog serves. Later requests get a new backlog afterwards. */
     private long backlogRequest;
 
     private long lastSequence;
     private long changedMillis;
 
-    /** Whether little was written in the last second, and where the present one began. */
+    /**
+     * Whether little was written in the last second; the next two fields mark the start of the
+     * current second.
+     */
     private boolean calm;
 
     private long secondMillis;
     private long secondBytes;
 
     /**
-     * @param signal has this run
-     * @param appendedBytes returns how much was written so far
-     * @param atRest called when next to nobody writes and nothing is left to merge, with the
-     *     milliseconds since somebody has written; returns in how many it is to be called again, as
-     *     a task does
-     * @param flushForSpace called when there is no space for a writer and nothing is left to merge,
-     *     or when a flush would clear a corrupt file; true if there may be soon
+     * @param signal wakes this task
+     * @param appendedBytes returns the total bytes written to the log
+     * @param atRest called when there are almost no writes and nothing is left to compact, with the
+     *     milliseconds since the last write; returns the milliseconds until its next call, like a
+     *     task
+     * @param flushForSpace requests a flush; called when a writer lacks disk space and nothing is
+     *     left to compact, or when a flush would clear a corrupt file or reclaim a deleted range;
+     *     returns true if space may be freed soon
      */
     public CompactionTask(
             CompactionContext context,
@@ -117,8 +127,9 @@ public final class CompactionTask implements Task {
     }
 
     /**
-     * Has the task look whether there is something to do, if it may be asleep for long: else it
-     * looks soon anyway. Where a snapshot is closed after every write this does not keep it awake.
+     * Wakes the task if the store is idle, when the task may be in a long sleep; otherwise it runs
+     * soon anyway. A workload that closes a snapshot after every write therefore does not keep it
+     * awake.
      */
     public void wakeIfIdle() {
         if (idle) {
@@ -126,19 +137,19 @@ public final class CompactionTask implements Task {
         }
     }
 
-    /** Returns when nothing is left to do of what is in the tables now. */
+    /** Runs a manual compaction: blocks until the data that is now in tables is fully compacted. */
     public void compact() {
         CompletableFuture<@Nullable Void> done;
         synchronized (this) {
             long number = requests.get() + 1;
-            done = waiters.await(number); // before the task can see the number
+            done = waiters.await(number); // register before the task can see the number
             requests.set(number);
         }
         signal.send();
         Faults.await(context.scheduler(), done);
     }
 
-    /** {@inheritDoc} One step in each run, so that others get their turn in between. */
+    /** {@inheritDoc} Each call executes one step, so that other tasks can run in between. */
     @Override
     public long run() throws IOException {
         if (!context.isWanted()) {
@@ -169,7 +180,10 @@ public final class CompactionTask implements Task {
         context.show();
         context.leaks().look();
         context.tables().lookAtMemory();
-        long asked = requests.get(); // before the version: a later request may mean a later one
+        long asked =
+                requests
+                        .get(); // read before the version, which must be at least as new as the
+                                // request
         boolean isShort = !context.diskBudget().makeRoom();
         long free = context.freeBytes();
         idle = isIdle();
@@ -249,7 +263,7 @@ public final class CompactionTask implements Task {
                 return AT_ONCE;
             }
             if (scrub.step()) {
-                return stuck ? AT_ONCE : execute(plan, step); // new writes still need merges
+                return stuck ? AT_ONCE : execute(plan, step); // new writes still need compaction
             }
             backlog = null;
             waiters.finish(number -> number <= backlogRequest, scrub.failure());
@@ -268,7 +282,7 @@ public final class CompactionTask implements Task {
                     Math.min(
                             untilNextExpiry(version, context.clock().millis()),
                             atRest.applyAsLong(context.scheduler().millis() - changedMillis));
-            // After atRest, from which on a range deletion wakes this task.
+            // Must follow atRest: from that call on, a range deletion wakes this task.
             if (deletions.isWorthAFlush(context.state(), version, context.tables())) {
                 return flushForSpace.getAsBoolean() ? SOON_MILLIS : IDLE_MILLIS;
             }
@@ -303,7 +317,7 @@ public final class CompactionTask implements Task {
         return AT_ONCE;
     }
 
-    /** Cleans up after a failed edit; returns false if there is no space for the next one. */
+    /** Cleans up after a failed edit; returns false if there is no disk space for the next edit. */
     private boolean prepareEdit(StepContext step) throws IOException {
         if (step.freeBytes() < context.tables().editBytes()) {
             return false;
@@ -312,7 +326,7 @@ public final class CompactionTask implements Task {
         return true;
     }
 
-    /** Installs the outcome of a step; returns whether there is one. */
+    /** Installs the outcome of a step, unless it is null; returns whether it installed one. */
     private boolean install(@Nullable Outcome outcome) throws IOException {
         if (outcome != null) {
             context.install(outcome);
@@ -322,7 +336,7 @@ public final class CompactionTask implements Task {
         return outcome != null;
     }
 
-    /** Returns for how long there is nothing to do although nobody writes, in milliseconds. */
+    /** Returns the milliseconds until expiry next gives an idle store something to compact. */
     private static long untilNextExpiry(Version version, long nowMillis) {
         long expiryMillis = Picker.nextExpiryMillis(version, nowMillis);
         return expiryMillis == Picker.NEVER
@@ -332,7 +346,7 @@ public final class CompactionTask implements Task {
 
     private long awaitSpace() throws IOException {
         backlog = null;
-        backlogRequest = requests.get(); // they all fail
+        backlogRequest = requests.get(); // all pending requests fail
         waiters.fail(context.outOfSpace("a merge"));
         if (!context.state().view().hasSealed()) {
             context.spaceWait().exhausted();
@@ -362,7 +376,7 @@ public final class CompactionTask implements Task {
         return calm;
     }
 
-    /** Fails whoever waits, and everybody who comes later. */
+    /** Fails all current and future callers of {@link #compact}. */
     public void abandon(Throwable reason) {
         waiters.abandon(reason);
     }
@@ -371,7 +385,7 @@ public final class CompactionTask implements Task {
         return steps.get();
     }
 
-    /** Returns how many bytes of tables were written. */
+    /** Returns the total bytes of tables and value segments that compactions have written. */
     public long writtenBytes() {
         return writtenBytes.get();
     }

@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of compaction that deal with corrupt files. A corrupt table is in {@link Quarantine}
- * until no reader can reach what it has lost; then its intact entries replace it. A corrupt value
- * segment is emptied of its intact values, and goes with the last corrupt one. For the compaction
- * task only.
+ * The compaction steps that deal with corrupt files. A corrupt table stays in {@link Quarantine}
+ * until no reader can reach its lost key ranges; then its intact entries replace it. A corrupt
+ * value segment has its intact values relocated, and is deleted once no table points to its corrupt
+ * values. Confined to the compaction task.
  */
 final class Containment {
 
@@ -34,12 +34,15 @@ final class Containment {
     /** The quarantined tables that the current pass has yet to check for dead entries. */
     private final Set<Long> untrimmed = new HashSet<>();
 
-    /** Where the log began at the start of that pass, and the last request that has had a pass. */
+    /**
+     * The first log segment at the start of that pass; {@code passRequest} is the last manual
+     * compaction request that started a pass.
+     */
     private long passLog;
 
     private long passRequest;
 
-    /** Whether a pass is under way that began while writers lacked disk space. */
+    /** Whether the pass in progress began while writers lacked disk space. */
     private boolean isPassForSpace;
 
     private CorruptFiles.Known known = CorruptFiles.Known.NONE;
@@ -49,7 +52,10 @@ final class Containment {
         this.files = context.tables().corruptFiles();
     }
 
-    /** Examines what was reported since the last step; returns the corrupt files of a version. */
+    /**
+     * Examines the files reported as corrupt since the last step, and returns the corrupt files of
+     * a version.
+     */
     CorruptFiles.Known update(Version version) {
         files.retain(context.tables());
         CorruptFiles.Known before = known;
@@ -62,7 +68,9 @@ final class Containment {
         return known;
     }
 
-    /** Takes the corruption that a step has met; returns whether the next step can avoid it. */
+    /**
+     * Records the corruption that a step encountered; returns whether the next step can avoid it.
+     */
     boolean contain(LogKVException.Corruption cause) {
         CorruptFiles.Known before = known;
         files.suspectAgain(cause);
@@ -75,7 +83,10 @@ final class Containment {
                                                 .hasSameLoss(before.tables().get(table.getKey())));
     }
 
-    /** Fires one event for each corrupt file; returns whether a flush would let one of them go. */
+    /**
+     * Fires one event for each corrupt file; returns whether a flush would allow one of them to be
+     * removed.
+     */
     boolean announce() {
         if (known.isEmpty()) {
             return false;
@@ -106,7 +117,7 @@ final class Containment {
         }
     }
 
-    /** Returns a version without the segments that the picker's steps cannot empty. */
+    /** Returns the version without the value segments that the picker's steps cannot empty. */
     Version forPicker(Version version) {
         if (known.isEmpty()) {
             return version;
@@ -130,7 +141,10 @@ final class Containment {
         return !known.isEmpty() || Quarantine.bottomLevel(version) != Version.BOTTOM;
     }
 
-    /** Runs a step that must come before the picker's; returns null if there is none. */
+    /**
+     * Runs a containment step that takes priority over the picker's; returns null if none is
+     * needed.
+     */
     @Nullable Outcome isolate(StepContext step) throws IOException {
         Version version = step.version();
         LostRanges lost = new LostRanges(version, context.tables()::table);
@@ -170,7 +184,8 @@ final class Containment {
      * Rewrites an intact quarantined table to reclaim what newer runs have overwritten or deleted;
      * returns null if there is none left to rewrite.
      *
-     * @param request the number of a request to reclaim everything, or 0 to do only what pays
+     * @param request the number of a manual compaction request, which reclaims everything, or 0 for
+     *     worthwhile rewrites only
      */
     @Nullable Outcome trim(StepContext step, long request) throws IOException {
         Version version = step.version();

@@ -28,12 +28,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The tables and value segments of a store that are known to be corrupt. Nothing of this is stored:
- * after a restart, the {@link Quarantine} tells which tables to examine. Thread-safe.
+ * The tables and value segments of a store that are known to be corrupt. This state is not
+ * persisted: after a restart, the {@link Quarantine} identifies the tables to examine. Thread-safe.
  */
 public final class CorruptFiles {
 
-    /** What reads have met and is not examined yet, by file name. */
+    /** Reported corruption that has not been examined yet, by file name. */
     private final Map<String, LogKVException.Corruption> suspects = new ConcurrentHashMap<>();
 
     /** The offsets that were reported, by file name, so that each causes one examination. */
@@ -55,15 +55,16 @@ public final class CorruptFiles {
     }
 
     /**
-     * A corrupt file as it is reported.
+     * The report on one corrupt file.
      *
-     * @param isDeleted whether it has lost ranges in tables, and the log deletes all of them
+     * @param isDeleted whether the file has lost key ranges and unflushed range tombstones cover
+     *     all of them
      */
     record Finding(Stats.CorruptFile file, boolean isDeleted) {}
 
     CorruptFiles() {}
 
-    /** Records corruption that was met; returns whether it is new. Does not block. */
+    /** Records corruption that was encountered; returns whether it is new. Does not block. */
     boolean suspect(LogKVException.Corruption cause) {
         boolean isNew =
                 reported.computeIfAbsent(cause.file(), _ -> ConcurrentHashMap.newKeySet())
@@ -116,7 +117,7 @@ public final class CorruptFiles {
                 && Quarantine.runs(version).isEmpty();
     }
 
-    /** Forgets the files that have left the store. */
+    /** Forgets the files that are no longer part of the store. */
     synchronized void retain(TableSet listed) {
         examined.removeIf(number -> !listed.lists(number));
         tables.keySet().retainAll(examined);

@@ -15,17 +15,20 @@ import dev.logkv.engine.write.SegmentSupply;
 import java.io.IOException;
 
 /**
- * Shares the space on the device out: how long the next segment of the log is, how large tables
- * are, and what writers leave free, so that flushes and merges can always go on and give space
- * back. All of it follows from what is free at the moment, and what the store has. Engine threads
- * only.
+ * Divides the disk space between the log, flushes and compactions. It determines the size of the
+ * next log segment, the size of tables, and how much space writers must leave free so that flushes
+ * and compactions can always run and reclaim space. All of these derive from the current free space
+ * and the store's size. Engine threads only.
  */
 public final class DiskBudget implements SegmentSupply.Space {
 
-    /** What is kept for deletions when all other writers are refused, in the least segments. */
+    /**
+     * Space reserved for deletions after all other writes are refused, in segments of the minimum
+     * size.
+     */
     private static final int DELETIONS = 4;
 
-    /** Space is short when writers are refused after so many more segments. */
+    /** Disk space counts as low if writes would be refused within this many more segments. */
     private static final int SHORT_SEGMENTS = 4;
 
     private final Directory directory;
@@ -36,8 +39,8 @@ public final class DiskBudget implements SegmentSupply.Space {
     private final FinishedSegments finished;
 
     /**
-     * @param tools for any room
-     * @param finished files that go when space is short
+     * @param tools the tools with their configured sizes, before they are fitted to the disk
+     * @param finished the flushed log segments, which are deleted when space is low
      */
     public DiskBudget(
             Directory directory,
@@ -54,13 +57,13 @@ public final class DiskBudget implements SegmentSupply.Space {
         this.finished = finished;
     }
 
-    /** Returns who makes tables of the size that fits the device and the memory at the moment. */
+    /** Returns the tools with table settings that fit the current disk space and memory. */
     public TreeTools tools() throws IOException {
         TreeTools fitting = tools.within(bytes());
         return tables.isMemoryScarce() ? fitting.forColdTables() : fitting;
     }
 
-    /** Returns what the store has on the device, and what is free there. */
+    /** Returns the disk budget: the store's size plus the free disk space. */
     private long bytes() throws IOException {
         Version version = tables.version();
         long own =
@@ -99,14 +102,20 @@ public final class DiskBudget implements SegmentSupply.Space {
                 leftByDeletions(capacity) + DELETIONS * leastSegmentBytes());
     }
 
-    /** {@inheritDoc} The floor is for others, and a deletion gives more back than it takes. */
+    /**
+     * {@inheritDoc} The free-space floor does not apply, because a deletion reclaims more than it
+     * takes.
+     */
     @Override
     public long leftByDeletions(long capacity) throws IOException {
         return leftByRangeDeletions(capacity)
                 + new StepSpace(tools().shape()).reserved(tables.version());
     }
 
-    /** {@inheritDoc} What a flush needs: then {@link HiddenTables} go, and merges have space. */
+    /**
+     * {@inheritDoc} This is only the space for a flush. After it, {@link HiddenTables} are dropped,
+     * which frees space for compactions.
+     */
     @Override
     public long leftByRangeDeletions(long capacity) {
         long longest = capacity;
@@ -116,7 +125,10 @@ public final class DiskBudget implements SegmentSupply.Space {
         return flushBytes(longest);
     }
 
-    /** Returns whether there is space to flush what is in a segment, and makes some if need be. */
+    /**
+     * Returns whether there is space to flush a segment, after deleting flushed log segments if
+     * necessary.
+     */
     boolean hasSpaceToFlush(Segment segment) throws IOException {
         long needed = flushBytes(segment.usedBytes());
         finished.makeRoom(needed);
@@ -128,9 +140,10 @@ public final class DiskBudget implements SegmentSupply.Space {
     }
 
     /**
-     * Makes room for writers, if that takes no merge.
+     * Frees space for writers as far as that is possible without a compaction.
      *
-     * @return whether they have enough; else they will be refused soon unless merges give some back
+     * @return whether writers have enough space; if not, writes will be refused soon unless
+     *     compactions reclaim some
      */
     boolean makeRoom() throws IOException {
         long segment = state.view().segments()[0].capacity();

@@ -27,17 +27,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flushes sealed memtables, the oldest first, each into a run of level 0. Its segment is not needed
- * any more then.
+ * The background flush task of a store. It writes sealed (immutable) memtables, oldest first, each
+ * to a sorted run at level 0. Recovery then no longer needs the memtable's log segment.
  *
- * <p>It may use the free-space floor, which keeps the log from taking the last of the device:
- * without a flush the log cannot become shorter.
+ * <p>A flush may use the disk space below the free-space floor, which the log must leave free,
+ * because only a flush can shorten the log.
  */
 public final class FlushTask implements Task {
 
     /**
-     * A younger segment that is all in memory is flushed without verifying it. It has hardly had
-     * time to come back from the disk, and only writers that fast would notice the cost.
+     * A segment younger than this that is entirely in the page cache is flushed without verifying
+     * its checksums. It has hardly had time to be evicted and read back from disk, and only writers
+     * that fill a segment this fast would notice the cost.
      */
     private static final long TRUSTED_MILLIS = 10_000;
 
@@ -48,16 +49,16 @@ public final class FlushTask implements Task {
     private final Signal signal;
     private final Signal merges;
 
-    /** Those who wait until the log begins at a segment. */
+    /** The callers that wait for a flush, by the segment number at which the log must start. */
     private final Waiters waiters = new Waiters();
 
     private final AtomicLong flushes = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
     /**
-     * @param finished knows who reads the log after the flush
-     * @param signal has this run
-     * @param merges sent when there is a new table
+     * @param finished knows whether a hold pins the log after the flush
+     * @param signal wakes this task
+     * @param merges wakes the compaction task when there is a new table
      */
     public FlushTask(
             CompactionContext context,
@@ -74,7 +75,7 @@ public final class FlushTask implements Task {
         this.merges = merges;
     }
 
-    /** Returns when everything that was written before is in tables. */
+    /** Blocks until all earlier writes are in tables. */
     public void flush() {
         CompletableFuture<@Nullable Void> reached = waiters.await(active.seal());
         signal.send();
@@ -127,7 +128,8 @@ public final class FlushTask implements Task {
                         segment.capacity(),
                         segment.usedBytes(),
                         memtable.longBytes());
-        // Others may have taken some of it. It is read in the order of the keys.
+        // Pages may have been evicted. Load them now, because the flush reads in key order, not
+        // file order.
         boolean wasEvicted =
                 context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
         long ageMillis = Math.abs(context.clock().millis() - segment.header().createdMillis());
@@ -137,7 +139,7 @@ public final class FlushTask implements Task {
                     .readTo(segment.usedBytes(), segment.name());
         }
         if (source.isDense()) {
-            writePath.forceSealed(segment); // before a table points to it
+            writePath.forceSealed(segment); // must be durable before a table points to it
         }
         long now = context.snapshots().expiryMillis(context.clock());
         Version version = context.tables().version();
@@ -155,7 +157,8 @@ public final class FlushTask implements Task {
         if (outcome != null) {
             if (finished.isHeldNow()) {
                 writePath.forceSealed(
-                        segment); // while it is part of the log, which a crash leaves whole
+                        segment); // while it is still part of the log, which stays complete after a
+                                  // crash
             }
             context.install(outcome);
             flushes.incrementAndGet();
@@ -171,7 +174,7 @@ public final class FlushTask implements Task {
         merges.send();
     }
 
-    /** Fails whoever waits, and everybody who comes later. */
+    /** Fails all current and future callers of {@link #flush}. */
     public void abandon(Throwable reason) {
         waiters.abandon(reason);
     }
@@ -180,7 +183,7 @@ public final class FlushTask implements Task {
         return flushes.get();
     }
 
-    /** Returns how many bytes of tables were written. */
+    /** Returns the total bytes of tables and value segments that flushes have written. */
     public long writtenBytes() {
         return writtenBytes.get();
     }

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /**
- * The buckets according to the tables of a version. The log is left out, because a crash may undo a
- * drop that is only there.
+ * The bucket catalog as recorded in the tables of a version. The log is ignored, because a crash
+ * may undo a bucket drop that is only in the log.
  */
 final class FlushedCatalog {
 
@@ -69,7 +69,7 @@ final class FlushedCatalog {
         }
     }
 
-    /** Splits a span by bucket, and leaves out the buckets that were dropped before a snapshot. */
+    /** Splits a span by bucket, omitting the buckets that were dropped at or before a snapshot. */
     List<KeySpan> split(KeySpan span, long snapshot) {
         List<KeySpan> parts = new ArrayList<>();
         byId.subMap(span.from().bucket(), true, span.to().bucket(), true)
@@ -85,7 +85,7 @@ final class FlushedCatalog {
         return parts;
     }
 
-    /** Returns a result of {@link #split} as users see it. */
+    /** Converts a result of {@link #split} to its public form. */
     Stats.CorruptRange rangeOf(KeySpan part) {
         int id = part.from().bucket();
         byte[] from = part.from().key();

@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the tables of bulk loads part of the store: as the newest run of level 0, from which merges
- * move them down as they are if they overlap nothing.
+ * Ingests the tables of a bulk load as the newest run of level 0. From there, compaction moves them
+ * down without rewriting them if they overlap nothing.
  *
- * <p>All of the log has to be in tables at that moment, since what is flushed later counts as
- * newer. So the log is flushed once while others write, and once more, for some milliseconds, while
- * they wait. Engine threads only.
+ * <p>The entire log must be flushed at the time of installation, because anything flushed later
+ * counts as newer than the load. The log is therefore flushed twice: once while writes continue,
+ * and again while writers are stalled for some milliseconds. Engine threads only.
  */
 public final class LoadInstaller {
 
@@ -31,12 +31,12 @@ public final class LoadInstaller {
     private final FinishedSegments finished;
     private final LoadedFiles loaded;
 
-    /** What is to be installed. */
+    /** The tables and value segments of a load, and the sequence number of all its entries. */
     public record Loaded(
             List<TableMeta> tables, List<VersionChange.AddSegment> segments, long sequence) {}
 
     /**
-     * @param loaded keeps what was loaded for those who read the log
+     * @param loaded retains the loaded files for consumers of the log, such as change feeds
      */
     public LoadInstaller(
             CompactionContext context,
@@ -51,21 +51,22 @@ public final class LoadInstaller {
         this.loaded = loaded;
     }
 
-    /** Returns what tables are written with that fit the room on the device. */
+    /** Returns the tools for writing tables, with sizes that fit the disk budget. */
     public TreeTools tools() throws IOException {
         return context.diskBudget().tools();
     }
 
-    /** Returns whether others need the space that is left. */
+    /** Returns whether the free disk space is below what writers must leave free. */
     public boolean isSpaceShort() throws IOException {
         long segment = context.state().view().segments()[0].capacity();
         return context.freeBytes() < context.diskBudget().leftByWriters(segment);
     }
 
     /**
-     * Installs a load. Durable and visible when this returns.
+     * Installs a load. It is durable and visible when this returns.
      *
-     * @param before called right before that, while nobody writes; throws to give up
+     * @param before called just before the installation, while writers are blocked; throws to abort
+     *     it
      */
     public void install(Loaded load, Runnable before) throws IOException {
         flush.flush();
@@ -95,8 +96,9 @@ public final class LoadInstaller {
     }
 
     /**
-     * The log goes on where it is, so the edit must not come back: it has the log begin after that.
-     * Where that is not certain, nothing may be written any more.
+     * Revokes the edit of a failed installation. The log continues in its current segment, so the
+     * edit, which moves the start of the log past that segment, must not reappear after a crash. If
+     * that cannot be guaranteed, the store becomes read-only.
      */
     private void withdraw(LogAnchor next, Throwable failure) {
         try {
@@ -112,7 +114,10 @@ public final class LoadInstaller {
         }
     }
 
-    /** Without this, whoever follows the log is told that something is missing. */
+    /**
+     * Retains the loaded files for consumers of the log, and returns whether that succeeded. If
+     * not, they are notified of a gap.
+     */
     private boolean keepForReaders(long last, Loaded load) {
         List<String> names = new ArrayList<>();
         load.tables().forEach(table -> names.add(TableFiles.name(table.number())));
@@ -129,7 +134,7 @@ public final class LoadInstaller {
         try {
             loaded.complete(last);
         } catch (IOException e) {
-            // as above
+            // Consumers of the log are notified of a gap, as in keepForReaders.
         }
     }
 

@@ -13,9 +13,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the key ranges that must be deleted before the corrupt files of a version can go. Each
- * range is within one bucket. Methods throw {@link LogKVException.Corruption} if the bucket catalog
- * is corrupt. Not thread-safe.
+ * Finds the key ranges that must be deleted before the corrupt files of a version can be removed.
+ * Each range is within one bucket. Methods throw {@link LogKVException.Corruption} if the bucket
+ * catalog is corrupt. Not thread-safe.
  */
 final class LostRanges {
 

@@ -15,11 +15,11 @@ final class RecentScans {
     private boolean wasScanned;
 
     /**
-     * Returns the scans of the last interval, or of the current one if there are more. Returns 0
-     * unless there were scans both before and after the last call: scans that have stopped gain
-     * nothing, and the last call may be long ago.
+     * Returns the number of scans in the previous flush interval, or in the current one if that is
+     * higher. Returns 0 unless there were scans both before and after the last call: scans that
+     * have stopped gain nothing, and the last call may be long ago.
      *
-     * @param total the scans since the store was opened
+     * @param total the number of scans since the store was opened
      */
     long count(long firstSegment, long total) {
         if (firstSegment != segment) {

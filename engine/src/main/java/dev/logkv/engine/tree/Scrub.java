@@ -11,10 +11,10 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the checksums of the files that a requested compaction has not rewritten. Corruption in
+ * Verifies the checksums of the files that a manual compaction has not rewritten. Corruption in
  * cold or deleted data fails every backup, but no read or compaction would find it. An unreadable
- * file fails the request, not the compaction task, whose retries would make the store read-only.
- * For that task only.
+ * file fails the request rather than the compaction task, whose retries would make the store
+ * read-only. Confined to that task.
  */
 final class Scrub {
 

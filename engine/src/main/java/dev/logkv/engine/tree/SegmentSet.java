@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The open segments with values that the tables of a store point to. Engine threads only; for one
- * at a time.
+ * The open value segments that a store's tables point to. Not thread-safe: guarded by the monitor
+ * of the {@link TableSet} that owns it.
  */
 final class SegmentSet {
 
@@ -30,7 +30,7 @@ final class SegmentSet {
     private final UUID storeId;
     private final Residency residency;
 
-    /** By their ids. */
+    /** The open segments, by id. */
     private final Map<Long, ValueSegment> open = new HashMap<>();
 
     SegmentSet(Directory directory, UUID storeId, Residency residency) {
@@ -40,10 +40,10 @@ final class SegmentSet {
     }
 
     /**
-     * Opens the segments of a version that are not open yet. Changes nothing.
+     * Opens the segments of a version that are not open yet. Modifies no files.
      *
-     * @param names of the files that there are
-     * @throws LogKVException.Corruption if one is missing or is not what the manifest says
+     * @param names the names of the files in the directory
+     * @throws LogKVException.Corruption if a segment is missing or does not match the manifest
      */
     void open(Version version, Set<String> names) throws IOException {
         for (SegmentMeta meta : version.segments()) {
@@ -64,7 +64,7 @@ final class SegmentSet {
     /**
      * Opens a segment that an edit adds.
      *
-     * @param view has it, if it is one of the log
+     * @param view a view that contains the segment, if it is a log segment
      */
     void add(VersionChange.AddSegment added, View view) throws IOException {
         if (SegmentId.isOfLog(added.id())) {
@@ -95,7 +95,7 @@ final class SegmentSet {
         }
     }
 
-    /** Closes a segment that is not part of the store after all. */
+    /** Closes a segment whose edit was not installed. */
     void remove(VersionChange.AddSegment added) {
         ValueSegment segment = open.remove(added.id());
         if (segment != null) {
@@ -103,7 +103,7 @@ final class SegmentSet {
         }
     }
 
-    /** The mapping of a segment of the log is still that of the log. */
+    /** Closes a segment, unless it is a log segment, whose mapping the log still owns. */
     private static void letGo(ValueSegment segment) {
         if (!SegmentId.isOfLog(segment.id())) {
             segment.close();
@@ -117,7 +117,7 @@ final class SegmentSet {
     /**
      * Returns an open segment.
      *
-     * @throws LogKVException.Corruption if no table says to point to it
+     * @throws LogKVException.Corruption if no table lists a reference to it
      */
     ValueSegment segment(long id) {
         ValueSegment segment = open.get(id);
@@ -127,13 +127,13 @@ final class SegmentSet {
         return segment;
     }
 
-    /** Returns the segments of a version, which are open. */
+    /** Returns the value segments of a version; they must be open. */
     ValueSegments of(Version version) {
         return ValueSegments.of(
                 version.segments().stream().map(meta -> segment(meta.id())).toList());
     }
 
-    /** Returns the open segments that a version does not have. */
+    /** Returns the open segments that a version does not list. */
     List<ValueSegment> unneeded(Version version) {
         return open.values().stream()
                 .filter(segment -> version.segment(segment.id()) == null)
@@ -144,7 +144,7 @@ final class SegmentSet {
         open.remove(segment.id());
     }
 
-    /** Closes everything, whoever may be reading. */
+    /** Closes all segments, even if they are being read. */
     void close() throws IOException {
         Cleanup cleanup = new Cleanup();
         for (ValueSegment segment : open.values()) {

@@ -40,10 +40,11 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 
 /**
- * The tables of a store: the manifest, which says which they are, and the open files. Installs what
- * flushes and merges have made, in the only order that loses nothing: the new tables are durable
- * and open, the edit is durable, readers see the new view, and only then is what became needless
- * released. Engine threads only.
+ * The live tables and value segments of a store: the manifest that lists them, and their open
+ * files. It installs the results of flushes and compactions in the only crash-safe order: the new
+ * tables are made durable and opened, the edit is made durable, the new view is published to
+ * readers, and only then are obsolete files released. Engine threads only; this object's monitor
+ * serializes installations.
  */
 public final class TableSet implements OpenFiles {
 
@@ -55,22 +56,23 @@ public final class TableSet implements OpenFiles {
     /** Guarded by this. */
     private final SegmentSet segments;
 
-    /** By their numbers. Guarded by this. */
+    /** The open tables, by number. Guarded by this. */
     private final Map<Long, OpenTable> open = new HashMap<>();
 
     /**
-     * By table number, the last flushed sequence number when readers first saw the table. None of
-     * its operations is newer, whatever number it is stored with. Guarded by this.
+     * By table number, the last flushed sequence number when the table was first published. It
+     * bounds the original sequence numbers of the table's operations, including those stored as 0.
+     * Guarded by this.
      */
     private final Map<Long, Long> flushedWhenShown = new HashMap<>();
 
     /**
-     * Names of files of which it is not known whether a crash would leave them in the store,
-     * because the manifest could not be written. Guarded by this.
+     * The new files of edits whose manifest write failed. Such an edit may reappear after a crash,
+     * so its files cannot be deleted yet. Guarded by this.
      */
     private final List<String> undecided = new ArrayList<>();
 
-    /** Whether readers see the present version. Guarded by this. */
+    /** Whether the current version has been published to readers. Guarded by this. */
     private boolean shown = true;
 
     private TableSet(Directory directory, Manifest manifest, Residency residency) {
@@ -81,11 +83,11 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Opens all tables of a manifest's version, and reads what a store cannot be opened without.
-     * Changes nothing.
+     * Opens all tables of a manifest's version, and verifies the parts that opening the store
+     * depends on. Modifies no files.
      *
-     * @throws LogKVException.Corruption if one is missing or is not what the manifest says, or what
-     *     it has of the catalog is damaged
+     * @throws LogKVException.Corruption if a table is missing or does not match the manifest, or
+     *     its part of the bucket catalog is corrupt
      */
     public static TableSet open(Directory directory, Manifest manifest, Residency residency)
             throws IOException {
@@ -100,8 +102,8 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Opens what the present version has and is not open yet: for a store that another process
-     * writes to.
+     * Opens the files of the current version that are not open yet. A read-only store uses this to
+     * follow another process's writes.
      *
      * @throws LogKVException.Corruption as for {@link #open}
      */
@@ -139,8 +141,8 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Reads the catalog's part of a table. The catalog is loaded when the log was mended; that it
-     * cannot be must be found before.
+     * Verifies a table's part of the bucket catalog. The catalog is loaded only after recovery has
+     * repaired the log, but corruption in it must be detected before that.
      */
     private void checkCatalog(Table table) throws IOException {
         BucketKey end = BucketKey.endOf(CatalogLayout.CATALOG_ID);
@@ -164,7 +166,7 @@ public final class TableSet implements OpenFiles {
         table.rangeDeletions();
         TableCursor cursor = table.cursor(null, end, false);
         while (cursor.next()) {
-            // verified at the first touch
+            // each block is verified on first access
         }
     }
 
@@ -176,7 +178,10 @@ public final class TableSet implements OpenFiles {
         return manifest.version();
     }
 
-    /** Looks whether tables and values fit into memory, for those who read them. */
+    /**
+     * Re-evaluates whether the tables and value segments fit into memory, which determines how they
+     * are read.
+     */
     void lookAtMemory() {
         Version version = version();
         residency.look(
@@ -187,27 +192,27 @@ public final class TableSet implements OpenFiles {
                         + version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum());
     }
 
-    /** Returns what that look has found last. */
+    /** Returns whether the last {@link #lookAtMemory} found that they do not fit. */
     boolean isMemoryScarce() {
         return residency.isScarce();
     }
 
-    /** Returns how much space the next edit takes. */
+    /** Returns the disk space that the next edit needs. */
     long editBytes() {
         return manifest.editBytes();
     }
 
-    /** Returns how much space any edit takes at most. Waits for nobody. */
+    /** Returns the most disk space that any edit needs. Does not block. */
     long editBytesMax() {
         return manifest.rollBytes();
     }
 
-    /** Returns a number for a table or a run that was never used. */
+    /** Returns an unused number for a table or a run. */
     long newNumber() {
         return manifest.newNumber();
     }
 
-    /** Returns an open table of the present version. */
+    /** Returns an open table of the current version. */
     @Override
     public synchronized Table table(long number) {
         OpenTable table = open.get(number);
@@ -222,22 +227,22 @@ public final class TableSet implements OpenFiles {
         return segments.segment(id);
     }
 
-    /** Returns whether the present version has a table of that number. */
+    /** Returns whether the current version has a table with the given number. */
     public synchronized boolean lists(long number) {
         return open.containsKey(number);
     }
 
-    /** Returns whether tables of the present version point to values in a segment. */
+    /** Returns whether tables of the current version point to values in the given segment. */
     public boolean listsSegment(long id) {
         return version().segment(id) != null;
     }
 
-    /** Returns the segments of a version, which are open. */
+    /** Returns the value segments of a version; they must be open. */
     public synchronized ValueSegments values(Version version) {
         return segments.of(version);
     }
 
-    /** Returns the runs of a version, whose tables are open. */
+    /** Returns the runs of a version for reading; their tables must be open. */
     public synchronized TableRun[] runs(Version version) {
         long flushed = version.log().firstSequence() - 1;
         LongUnaryOperator zeroedUpTo =
@@ -248,13 +253,13 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Installs an edit. When this throws, the new tables are not part of the store, unless it was
-     * durable already and only could not be shown; then {@link #show} does that.
+     * Installs an edit. If this throws, the new tables are not part of the store, unless the edit
+     * was already durable and only its publication failed; {@link #show} then publishes it.
      *
-     * <p>One at a time, from the first step to the last: a flush and a merge may come at once, and
-     * readers must see the versions in their order.
+     * <p>The monitor is held throughout, because a flush and a compaction may finish at the same
+     * time and readers must see the versions in order.
      *
-     * @param outcome the edit, and the files that it adds, which were forced
+     * @param outcome the edit and the files that it adds, which are already synced
      */
     synchronized void install(Outcome outcome, ReadState state, Reclaimer reclaimer)
             throws IOException {
@@ -292,8 +297,8 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Makes certain, after an {@link #install} that has thrown, that its edit does not count: it
-     * may be in the manifest already.
+     * Ensures that the edit of a failed {@link #install} never takes effect, although it may
+     * already be in the manifest file.
      */
     synchronized void withdraw() throws IOException {
         if (manifest.isUndecided()) {
@@ -303,8 +308,8 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Does the same for what a flush or a merge has left that has failed. Before the next one: on a
-     * full device each attempt would leave as much again.
+     * Calls {@link #withdraw} if a failed flush or compaction has left files behind. Call this
+     * before the next attempt: on a full disk, every attempt would leave more.
      */
     synchronized void settle() throws IOException {
         if (!undecided.isEmpty()) {
@@ -343,8 +348,8 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * The manifest has begun a new file after its failure, so what was undecided is not part of the
-     * store. What cannot be deleted is tried again after the next edit.
+     * Deletes the files of failed edits. The manifest has started a new file since the failure, so
+     * those edits can no longer take effect. A failed deletion is retried after the next edit.
      */
     private void deleteUndecided() throws IOException {
         while (!undecided.isEmpty()) {
@@ -363,9 +368,9 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Shows readers the present version, if it is not what they see, and releases what became
-     * needless. When an error comes between an edit that is durable and this, the next flush or
-     * merge has to begin with it.
+     * Publishes the current version to readers, unless that was already done, and releases obsolete
+     * files. If an error occurs after an edit is durable but before it is published, the next flush
+     * or compaction must call this first.
      */
     synchronized void show(ReadState state, Reclaimer reclaimer) {
         if (shown) {
@@ -380,11 +385,11 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Shows readers what another process has made since: the present version, which is open, and
-     * the log that follows it.
+     * Publishes the changes that another process has made: the current version, whose files must be
+     * open, and the log that follows it.
      *
-     * @param memtables the newest first
-     * @param segments what they are indexes over
+     * @param memtables the memtables, newest first
+     * @param segments the log segments that the memtables index
      */
     public synchronized void follow(
             ReadState state,
@@ -410,10 +415,14 @@ public final class TableSet implements OpenFiles {
         lookAtMemory();
     }
 
-    /** Replaces the view, and releases the tables and values that the present version lacks. */
+    /**
+     * Replaces the view, and releases the tables and value segments that the current version no
+     * longer lists.
+     */
     private void update(ReadState state, Reclaimer reclaimer, UnaryOperator<View> change) {
         Version version = version();
-        // First: it waits as long as readers can see it, and an error loses nothing so.
+        // Retire first, so that an error leaks nothing. The reclaimer waits while readers can still
+        // see a file.
         List<OpenTable> unneeded = unneeded(version);
         unneeded.forEach(reclaimer::retire);
         List<ValueSegment> emptied = segments.unneeded(version);
@@ -445,10 +454,10 @@ public final class TableSet implements OpenFiles {
     }
 
     /**
-     * Closes everything, whoever may be reading.
+     * Closes all files, even if they are being read.
      *
-     * @throws IllegalStateException if a native call is in one of the mappings at this moment; all
-     *     others are closed
+     * @throws IllegalStateException if a native call is using one of the mappings; all others are
+     *     closed
      */
     public synchronized void close() throws IOException {
         Cleanup cleanup = new Cleanup();

@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Callers who wait until background work has come to a certain number. */
+/**
+ * Futures of callers that wait for a background task to reach a number, such as a segment or
+ * request number. Thread-safe.
+ */
 final class Waiters {
 
     private record Waiter(long number, CompletableFuture<@Nullable Void> future) {}
@@ -15,7 +18,7 @@ final class Waiters {
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable Throwable abandoned;
 
-    /** Returns what is done when a number is reached, or fails. */
+    /** Returns a future that completes when the number is reached, or fails. */
     synchronized CompletableFuture<@Nullable Void> await(long number) {
         CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
         if (abandoned == null) {
@@ -26,12 +29,15 @@ final class Waiters {
         return future;
     }
 
-    /** Releases those whose number is reached. */
+    /** Completes the futures whose number has been reached. */
     void reached(LongPredicate isReached) {
         take(isReached).forEach(waiter -> waiter.future().complete(null));
     }
 
-    /** Releases those whose number is reached, with a failure unless that is null. */
+    /**
+     * Completes the futures whose number has been reached; exceptionally, if {@code failure} is not
+     * null.
+     */
     void finish(LongPredicate isReached, @Nullable Throwable failure) {
         if (failure == null) {
             reached(isReached);
@@ -40,12 +46,12 @@ final class Waiters {
         }
     }
 
-    /** Tells all who wait that it failed; those who come later are not affected. */
+    /** Fails all current waiters; later ones are not affected. */
     void fail(Throwable reason) {
         finish(_ -> true, reason);
     }
 
-    /** Fails whoever waits, and everybody who comes later. */
+    /** Fails all current and future waiters. */
     void abandon(Throwable reason) {
         synchronized (this) {
             abandoned = reason;

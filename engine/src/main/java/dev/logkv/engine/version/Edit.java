@@ -3,9 +3,9 @@ package dev.logkv.engine.version;
 import java.util.List;
 
 /**
- * The changes from one version to the next. They become durable together or not at all.
+ * A version edit: the changes from one version to the next. They become durable atomically.
  *
- * @param changes applied in their order
+ * @param changes the changes, applied in order
  */
 public record Edit(List<VersionChange> changes) {
 

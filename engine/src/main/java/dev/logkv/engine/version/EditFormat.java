@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The layout of changes in a record of the manifest. Byte map: docs/format/manifest.md.
+ * Encodes and decodes the changes in a manifest record. Format: docs/format/manifest.md.
  *
- * <p>The format version of the file says which kinds of changes there are. So an unknown kind is
- * damage, and a reader never skips a change.
+ * <p>The file's format version determines which kinds of change exist. An unknown kind is therefore
+ * corruption, and a reader never skips a change.
  */
 final class EditFormat {
 
@@ -139,7 +139,7 @@ final class EditFormat {
         out.u32(anchor.previousChecksum());
     }
 
-    /** Reads changes up to the end. */
+    /** Reads changes until the input ends. */
     static Edit read(EditInput in) throws EditInput.Malformed {
         List<VersionChange> changes = new ArrayList<>();
         while (in.hasMore()) {

@@ -3,10 +3,10 @@ package dev.logkv.engine.version;
 import dev.logkv.engine.entry.BucketKey;
 import java.util.Arrays;
 
-/** Bytes of an edit being read, which may be anything. For one thread. */
+/** Decodes the fields of a version edit from untrusted bytes. Not thread-safe. */
 final class EditInput {
 
-    /** The bytes are not an edit. */
+    /** Thrown if the bytes are not a valid edit. */
     static final class Malformed extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -48,7 +48,9 @@ final class EditInput {
         return (long) u32() << Integer.SIZE | low;
     }
 
-    /** Reads what {@link EditOutput#number} wrote; only the shortest form counts. */
+    /**
+     * Reads a varint written by {@link EditOutput#number}. Only the shortest encoding is accepted.
+     */
     long number() throws Malformed {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {

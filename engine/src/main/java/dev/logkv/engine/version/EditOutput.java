@@ -3,7 +3,7 @@ package dev.logkv.engine.version;
 import dev.logkv.engine.entry.BucketKey;
 import java.util.Arrays;
 
-/** Bytes of an edit being written; grows as needed. For one thread. */
+/** A growing buffer into which the fields of a version edit are encoded. Not thread-safe. */
 final class EditOutput {
 
     private static final int BYTES_FIRST = 256;
@@ -28,7 +28,9 @@ final class EditOutput {
         u32((int) (value >>> Integer.SIZE));
     }
 
-    /** Writes a number from 0 to 2^63 - 1, seven bits a byte, the lowest first. */
+    /**
+     * Writes a number from 0 to 2^63 - 1 as a varint: seven bits per byte, least significant first.
+     */
     void number(long value) {
         if (value < 0) {
             throw new IllegalStateException("the edit has the negative number " + value);

@@ -19,23 +19,23 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renames the files of a store whose names have digits that are not ASCII. There are such stores:
- * an early build names files in the digits of the default locale, {@code ٠٠٠٠٠٠٠٠٠٠٠١.log} in
- * ar-EG, does not find them again, and begins another store in the same directory.
+ * Renames store files whose names contain non-ASCII digits. An early build formatted file numbers
+ * in the default locale ({@code ٠٠٠٠٠٠٠٠٠٠٠١.log} in ar-EG), failed to find those files on the next
+ * open, and created a second store in the same directory.
  *
- * <p>So the headers decide which files belong together, and the manifests which store is the one:
- * the only one that has a manifest, or the only one of these that holds anything. If several do,
- * nobody but the user can know, and nothing is changed. What belongs to no such store, or is not
- * needed, is put aside under a name that no store looks at. No file is deleted that could hold
- * data.
+ * <p>The store ids in the file headers determine which files belong together. The store to keep is
+ * the only one with a manifest, or else the only one of those that contains data. If several
+ * contain data, only the user can decide, and nothing is changed. Files of other stores and
+ * unneeded duplicates get a suffix that no store looks for. No file that could contain data is
+ * deleted.
  *
- * <p>May stop at any point and be run again: manifests get their names last, so that until then
- * there is a name that says that it has to be. Under the lock of the directory; engine threads
- * only.
+ * <p>The procedure can be interrupted at any point and run again: manifests are renamed last, so
+ * until the end a non-ASCII name shows that work remains. Requires the directory lock; engine
+ * threads only.
  */
 public final class FileNames {
 
-    /** Added to the name of a file that was put aside. */
+    /** Suffix of a file that was set aside. */
     private static final String ASIDE = ".aside";
 
     private static final String TWO_STORES =
@@ -49,7 +49,7 @@ public final class FileNames {
 
     private final Directory directory;
 
-    /** Those with a whole header first, of these the ones with ASCII digits, and by number. */
+    /** The files, sorted: intact headers first, then ASCII names first, then by number. */
     private final List<NumberedFile> files;
 
     private FileNames(Directory directory, List<NumberedFile> files) {
@@ -63,10 +63,10 @@ public final class FileNames {
     }
 
     /**
-     * Gives all files of a store the names by which it finds them; mostly they have them.
+     * Gives all files of a store their ASCII names. Usually there is nothing to do.
      *
-     * @throws LogKVException.Io if it cannot be known which file is the right one, or names cannot
-     *     be decoded; nothing was changed
+     * @throws LogKVException.Io if the choice between files is ambiguous, or names cannot be
+     *     decoded; nothing was changed
      */
     public static void settle(Directory directory) throws IOException {
         checkReadable(directory);
@@ -89,7 +89,9 @@ public final class FileNames {
         new FileNames(directory, files).settle();
     }
 
-    /** An empty store must not be begun beside one whose names cannot be decoded. */
+    /**
+     * Refuses undecodable file names, so that no empty store is created next to an existing one.
+     */
     private static void checkReadable(Directory directory) throws IOException {
         for (String name : directory.list()) {
             if (NumberedFile.isUnreadable(name)) {
@@ -103,7 +105,8 @@ public final class FileNames {
     }
 
     /**
-     * A file without a header goes with those named in the same digits, if these are one store's.
+     * Assigns a file without a header to the store whose files use the same digits, if there is
+     * exactly one.
      */
     private static NumberedFile withLikelyStore(NumberedFile file, List<NumberedFile> files) {
         List<@Nullable UUID> stores =
@@ -148,7 +151,7 @@ public final class FileNames {
         for (NumberedFile file : aside) {
             directory.rename(file.name(), asideName(file));
         }
-        directory.sync(); // what is in the way must be gone before another has its name
+        directory.sync(); // a name must be durably vacated before another file takes it
         rename(renamed.stream().filter(file -> !file.isManifest()).toList());
         rename(renamed.stream().filter(NumberedFile::isManifest).toList());
     }
@@ -169,12 +172,12 @@ public final class FileNames {
         return name;
     }
 
-    /** Returns the id of the store that the directory is to be, or null if no file says one. */
+    /** Returns the id of the store to keep, or null if no file has a store id. */
     private @Nullable UUID theStore() throws IOException {
         Set<@Nullable UUID> stores =
                 stores(files.stream().filter(NumberedFile::isManifest).toList());
         if (stores.isEmpty()) {
-            stores = stores(files); // for a repair
+            stores = stores(files); // no manifest: choose a store for a repair
         }
         if (stores.size() > 1) {
             Set<@Nullable UUID> withContent = new LinkedHashSet<>();
@@ -219,16 +222,18 @@ public final class FileNames {
                 .orElse(null);
     }
 
-    /** Returns what a manifest leads to, or null if it is damaged. */
+    /** Returns the version that a manifest records, or null if it is corrupt. */
     private @Nullable Version versionOf(NumberedFile manifest) throws IOException {
         try {
             return StoredManifest.read(directory, manifest.name(), manifest.number()).version();
         } catch (LogKVException.Corruption e) {
-            return null; // whoever opens the store meets it again
+            return null; // opening the store reports the corruption
         }
     }
 
-    /** Returns whether a store has a table or an operation in its log, as far as can be known. */
+    /**
+     * Returns whether a store has a table or a logged operation; true if that cannot be determined.
+     */
     private boolean holdsSomething(@Nullable UUID store) throws IOException {
         NumberedFile manifest = newestManifest(store);
         Version version = manifest == null ? null : versionOf(manifest);
@@ -247,7 +252,10 @@ public final class FileNames {
         return false;
     }
 
-    /** Returns whether a store that is at a version, null if that is not known, reads a file. */
+    /**
+     * Returns whether a store at the given version reads a file; true if the version is unknown
+     * (null).
+     */
     private static boolean isNeeded(NumberedFile file, @Nullable Version version) {
         long number = file.number();
         if (version == null || file.isManifest()) {

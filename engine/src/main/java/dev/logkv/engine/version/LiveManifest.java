@@ -8,14 +8,17 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The manifest of a store that another process may be writing to, for whoever reads the files that
- * it lists. These may go away meanwhile. But a writer deletes a file only when a later edit, which
- * does not list it, is in the manifest. So a file that is missing, or turned into another one, is a
- * fault only if the manifest is still the same when it is read again.
+ * Reads a consistent set of a store's files while another process may be writing to the store. The
+ * files that a manifest lists may be deleted at any time, but the writer deletes a file only after
+ * an edit that removes it is in the manifest. A missing or replaced file is therefore an error only
+ * if the manifest is unchanged when it is read again; otherwise the read is retried.
  */
 public final class LiveManifest {
 
-    /** An edit may be read while it is written; hardly twice in a row. */
+    /**
+     * Attempts to read the manifest. A read may race with the append of an edit, but rarely twice
+     * in a row.
+     */
     private static final int LOOKS = 5;
 
     private LiveManifest() {}
@@ -25,19 +28,20 @@ public final class LiveManifest {
     public interface Reading<T> {
 
         /**
-         * Reads them, or lets go of all that was opened.
+         * Reads the files. On failure, it must release everything that it opened.
          *
-         * @throws IOException if a file is {@linkplain FileFailure#isMissing gone}
-         * @throws LogKVException.Corruption if one is missing, damaged or another one
+         * @throws IOException if a file is {@linkplain FileFailure#isMissing missing}
+         * @throws LogKVException.Corruption if a file is missing, corrupt or has been replaced
          */
         T of(StoredManifest manifest) throws IOException;
     }
 
     /**
-     * Reads the files of a store as they fit together at some moment from now on. Changes nothing.
+     * Reads the files of a store as of one point in time, no earlier than this call. Modifies no
+     * files.
      *
      * @throws IOException if there is {@linkplain FileFailure#isMissing no store} in the directory
-     * @throws LogKVException.Corruption if the store is damaged
+     * @throws LogKVException.Corruption if the store is corrupt
      */
     public static <T> T read(Directory directory, Reading<T> reading) throws IOException {
         StoredManifest manifest = newest(directory);
@@ -56,15 +60,14 @@ public final class LiveManifest {
     }
 
     /**
-     * Has a writer leave the content of files alone, see {@link Directory#share}. A directory
-     * without a store is not touched.
+     * Stops the writer from recycling the store's files; see {@link Directory#share}. A directory
+     * without a store is not modified.
      *
      * @throws IOException if there is {@linkplain FileFailure#isMissing no store} in the directory
      */
     public static void share(Directory directory) throws IOException {
         if (StoredManifest.newestNumber(directory) == 0) {
-            newest(directory); // throws, unless the listing only missed a manifest that was being
-            // rolled
+            newest(directory); // throws, unless the listing raced with a manifest roll
         }
         directory.share();
     }
@@ -79,7 +82,7 @@ public final class LiveManifest {
         return FileFailure.missing(directory.path(), "there is no store here");
     }
 
-    /** Throws what another attempt would meet too. */
+    /** Rethrows a failure that a retry cannot fix: any I/O error other than a missing file. */
     private static void checkPassing(Exception failure) throws IOException {
         if (failure instanceof IOException e && !FileFailure.isMissing(e)) {
             throw e;

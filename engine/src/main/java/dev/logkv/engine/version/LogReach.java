@@ -8,15 +8,16 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * How far the log of a store went when somebody began to read it, who must not miss any of that. A
- * writer may flush the next segment and delete its file before the reader comes to it: then the log
- * seems to end early. What is missing is in tables of a later manifest.
+ * The extent of the log when a reader in another process started, used to detect that the reader
+ * missed part of it. The writer may flush the next segment and delete its file before the reader
+ * gets there, so that the log appears to end early. The missing data is then in the tables of a
+ * later manifest.
  */
 public final class LogReach {
 
     private final Directory directory;
 
-    /** Number of the newest segment that had a file; it may not have been begun. */
+    /** Number of the newest segment that had a file; it may have been only preallocated. */
     private final long newest;
 
     private LogReach(Directory directory, long newest) {
@@ -24,18 +25,19 @@ public final class LogReach {
         this.newest = newest;
     }
 
-    /** Looks how far the log goes. To be called before its manifest is read. */
+    /** Records the current extent of the log. Must be called before the manifest is read. */
     public static LogReach of(Directory directory) throws IOException {
         List<Long> numbers = LogFiles.of(directory).numbers();
         return new LogReach(directory, numbers.isEmpty() ? 0 : numbers.getLast());
     }
 
     /**
-     * Checks that a reader has come so far, within {@link LiveManifest#read}. What was written
-     * since may be missing: a reader can be slower than the writer for ever.
+     * Checks that a reader has reached the recorded extent; call it within {@link
+     * LiveManifest#read}. Later writes may be missing, because a reader might never catch up with
+     * the writer.
      *
-     * @param last number of the last segment that he has found
-     * @throws IOException if the next one is {@linkplain FileFailure#isMissing gone}
+     * @param last number of the last segment that the reader found
+     * @throws IOException if the next segment is {@linkplain FileFailure#isMissing missing}
      */
     public void check(long last) throws IOException {
         long next = last + 1;

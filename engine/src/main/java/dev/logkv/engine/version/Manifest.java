@@ -14,32 +14,34 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable history of versions. A manifest file begins with a whole version, and edits follow.
- * When the file is full, the next one begins. Engine threads only; safe for several threads.
+ * The manifest: a durable log of version edits. A manifest file starts with a complete version,
+ * followed by edits. When the file is full, the manifest rolls to a new one. Thread-safe, but for
+ * engine threads only.
  *
- * <p>Only the file with the greatest number counts. It gets its name when its bytes are durable, so
- * it is always complete. It replaces everything in the files before it, and those are deleted once
- * its name is durable, too.
+ * <p>Only the file with the highest number is authoritative. It is renamed into place after its
+ * bytes are durable, so it is always complete. It supersedes all earlier files, which are deleted
+ * once its name is durable too.
  *
- * <p>This makes one rule enough for every fault: after a failure, nothing is ever written to the
- * present file again, because nobody knows which of its bytes are on the device. The next edit
- * begins a new file, and that decides which of the earlier edits count. The next edit also begins a
- * new file if a copy of the store shares the present one through a hard link.
+ * <p>One rule therefore handles every fault: after a failure, the current file is never written
+ * again, because it is unknown which of its bytes are on disk. The next edit starts a new file,
+ * which determines which earlier edits took effect. The next edit also starts a new file if a
+ * checkpoint or other copy shares the current one through a hard link.
  *
- * <p>A recovered manifest begins in that state. Its name may not be durable. Its last bytes may
- * have been read from memory only, after another process failed to sync them; a power loss would
- * remove them. So do not delete anything that the recovered version needs before {@link #install}
- * or {@link #roll} has succeeded once.
+ * <p>A recovered manifest starts in that same state. Its name may not be durable. Its last bytes
+ * may have come from the page cache after another process failed to sync them, and a power loss
+ * would remove them. So do not delete files, even those that the recovered version no longer lists,
+ * until {@link #install} or {@link #roll} has succeeded once, or {@link #keep} has succeeded and
+ * {@link #isAlone} is true.
  */
 public final class Manifest implements AutoCloseable {
 
     /**
-     * Room for some hundred edits of a store with a few tables. Idle stores have it, too, so it is
-     * small; a new file takes some milliseconds.
+     * Space for edits in each file: enough for a few hundred in a store with few tables. It is
+     * small because idle stores allocate it too; rolling takes a few milliseconds.
      */
     private static final long ROOM_BYTES = 64 << 10;
 
-    /** Nearly every edit takes less. */
+    /** A size that nearly every edit stays below. */
     private static final long EDIT_BYTES = 16 << 10;
 
     private final Directory directory;
@@ -52,13 +54,13 @@ public final class Manifest implements AutoCloseable {
 
     // Guarded by this.
 
-    /** The number of the last file that was found or begun. */
+    /** The number of the last file that was recovered or started. */
     private long lastFile;
 
-    /** The file for the next edit, or null if that edit begins a new file. */
+    /** The file for the next edit, or null if that edit starts a new file. */
     private @Nullable ManifestFile file;
 
-    /** Whether a crash may bring back an edit that has failed. */
+    /** Whether a failed edit may reappear after a crash. */
     private boolean isUndecided;
 
     private boolean closed;
@@ -80,9 +82,9 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Creates the manifest of a new store, durable when this returns.
+     * Creates the manifest of a new store. It is durable when this returns.
      *
-     * @throws IllegalStateException if the directory has one
+     * @throws IllegalStateException if the directory already has a manifest
      */
     public static Manifest create(Directory directory, UUID storeId, long hashSeed)
             throws IOException {
@@ -90,16 +92,16 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Creates a manifest that begins with a version. The tables of the version must be durable.
+     * Creates a manifest that starts with the given version, whose tables must be durable.
      *
-     * @throws IllegalStateException if the directory has one
+     * @throws IllegalStateException if the directory already has a manifest
      */
     public static Manifest create(Directory directory, UUID storeId, long hashSeed, Version version)
             throws IOException {
         return create(directory, storeId, hashSeed, version, ROOM_BYTES);
     }
 
-    /** As above; its files have room for at least so many bytes of edits. */
+    /** Creates a manifest whose files have space for at least {@code roomBytes} of edits. */
     static Manifest create(
             Directory directory, UUID storeId, long hashSeed, Version version, long roomBytes)
             throws IOException {
@@ -114,11 +116,11 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Reads the newest manifest of a directory, or returns null if it has none. Changes nothing on
-     * disk until the first {@link #install} or {@link #roll}.
+     * Reads the newest manifest of a directory, or returns null if it has none. Nothing is written
+     * until the first {@link #install} or {@link #roll}.
      *
-     * @throws LogKVException.Corruption if it is damaged. An older manifest cannot replace it,
-     *     because it may list tables that were deleted
+     * @throws LogKVException.Corruption if it is corrupt. An older manifest is no fallback, because
+     *     it may list deleted tables
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static @Nullable Manifest recover(Directory directory) throws IOException {
@@ -130,7 +132,7 @@ public final class Manifest implements AutoCloseable {
         return stored == null ? null : new Manifest(directory, stored, roomBytes);
     }
 
-    /** Returns a manifest that another process writes, for reading only. */
+    /** Returns a read-only manifest for a store that another process writes. */
     public static Manifest forReading(Directory directory, StoredManifest stored) {
         return new Manifest(directory, stored, ROOM_BYTES);
     }
@@ -146,7 +148,7 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Takes over what another process has written since. For reading only.
+     * Adopts a newer state that another process has written. For read-only manifests.
      *
      * @throws LogKVException.Corruption if it belongs to another store
      */
@@ -159,20 +161,23 @@ public final class Manifest implements AutoCloseable {
         return storeId;
     }
 
-    /** Returns the seed of the hash of keys in all tables. */
+    /** Returns the seed of the key hash in all tables. */
     public long hashSeed() {
         return hashSeed;
     }
 
-    /** Returns the present version. It is durable, except after a recovery: see above. */
+    /**
+     * Returns the current version. It is durable, except just after recovery; see the class
+     * comment.
+     */
     public Version version() {
         return version;
     }
 
     /**
-     * Makes durable what was recovered, where there is no space for a new file. Whoever wrote the
-     * last edit may have died before it was, or the device may have refused it. So all is written
-     * again, in its place.
+     * Makes the recovered manifest durable when there is no disk space for a new file. The previous
+     * writer may have died before syncing the last edit, or that sync may have failed. The entire
+     * file is therefore rewritten in place and synced.
      */
     public synchronized void keep() throws IOException {
         try (StoreFile newest =
@@ -184,8 +189,8 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Returns whether there is one file. Until the one before is deleted, the name of the newest
-     * may not be durable.
+     * Returns whether the directory has exactly one manifest file. Until the previous file is
+     * deleted, the name of the newest may not be durable.
      */
     public boolean isAlone() throws IOException {
         return directory.list().stream()
@@ -199,17 +204,18 @@ public final class Manifest implements AutoCloseable {
         return nextNumber.getAndIncrement();
     }
 
-    /** Makes all later numbers greater than one that was found in use. */
+    /** Ensures that all later numbers are greater than one that was found in use. */
     public void skipTo(long number) {
         nextNumber.accumulateAndGet(number + 1, Math::max);
     }
 
     /**
-     * Makes an edit durable and returns the version that it leads to.
+     * Makes an edit durable and returns the resulting version.
      *
-     * @throws IllegalStateException if the edit does not fit; nothing was written
-     * @throws IOException if the device fails. The edit may or may not be there after a crash. The
-     *     next call that succeeds decides that with a new file; delete nothing before
+     * @throws IllegalStateException if the edit is invalid for the current version; nothing was
+     *     written
+     * @throws IOException on an I/O error. The edit may or may not survive a crash. The next
+     *     successful call settles that by starting a new file; delete nothing until then
      */
     public synchronized Version install(Edit edit) throws IOException {
         checkOpen();
@@ -227,7 +233,7 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Begins a new file with the present version, and deletes the older files.
+     * Starts a new file with the current version, and deletes the older files.
      *
      * @throws IOException as for {@link #install}
      */
@@ -237,8 +243,9 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Begins a new file like {@link #roll}, for a store without any other file that counts. It says
-     * that the log is to be begun: whoever does that may die before there is a file of it.
+     * Like {@link #roll}, for a store that has no other valid file. The new manifest records that
+     * the log has not been started, because the process may die before it creates the first
+     * segment.
      */
     public synchronized void rollToBegin() throws IOException {
         checkOpen();
@@ -248,12 +255,14 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Begins a new file like {@link #roll}, which says that the log was begun: when its files are
-     * missing later, they are lost.
+     * Like {@link #roll}, but records that the log has been started. From then on, missing log
+     * files mean data loss.
      */
     public synchronized void rollBegun() throws IOException {
         checkOpen();
-        directory.sync(); // or the name of the first segment could be lost alone
+        directory
+                .sync(); // otherwise a crash could keep the manifest but lose the first segment's
+                         // name
         Version begun = version.withBegunLog();
         begin(begun);
         version = begun;
@@ -261,23 +270,27 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Returns whether a crash may bring back an edit that has failed, until a new file has begun.
+     * Returns whether a failed edit may reappear after a crash. That lasts until a new file has
+     * been started.
      */
     public synchronized boolean isUndecided() {
         return isUndecided;
     }
 
-    /** Returns how many bytes a new file would take now. */
+    /** Returns the size that a new manifest file would have now, in bytes. */
     public long rollBytes() {
         return ManifestFile.capacity(ManifestRecord.of(version), roomBytes);
     }
 
-    /** Returns how many bytes the next edit takes on the device: 0 if it needs no new file. */
+    /** Returns the disk space that the next edit needs: 0 unless it starts a new file. */
     public synchronized long editBytes() {
         return file != null && file.hasRoom(EDIT_BYTES) ? 0 : rollBytes();
     }
 
-    /** Returns whether a copy of the store shares the present file, which must not change then. */
+    /**
+     * Returns whether the current file has another hard link. It then belongs to a copy of the
+     * store too, and must not be modified.
+     */
     private boolean isLinked() throws IOException {
         return directory.links(ManifestFiles.name(lastFile)) > 1;
     }
@@ -295,8 +308,8 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Begins a file with a version, and deletes the older files. If any of this fails, there is no
-     * present file.
+     * Starts a new file with a version, and deletes the older files. If any of this fails, there is
+     * no current file.
      */
     private void begin(Version first) throws IOException {
         ManifestFile before = file;
@@ -321,7 +334,8 @@ public final class Manifest implements AutoCloseable {
         try {
             begun = ManifestFile.create(directory, storeId, lastFile, hashSeed, first, roomBytes);
         } catch (Throwable failure) {
-            String name = ManifestFiles.name(lastFile); // without it, the file never counts
+            String name =
+                    ManifestFiles.name(lastFile); // the file takes effect only under this name
             Cleanup.after(
                     failure, () -> isUndecided = wasUndecided || directory.list().contains(name));
             throw failure;

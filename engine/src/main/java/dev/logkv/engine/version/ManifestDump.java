@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Prints a manifest in words: its header, the version that it begins with, its edits, and where and
- * why they end. Reads what {@link Manifest#recover} reads, so what is printed was checked, and
- * where that refuses this says so.
+ * Prints a manifest as text: its header, its initial version, its edits, and where and why they
+ * end. It uses the same parser as {@link Manifest#recover}, so everything printed has been
+ * validated, and it prints the error where recovery would fail.
  */
 public final class ManifestDump {
 
@@ -34,7 +34,7 @@ public final class ManifestDump {
      *
      * @throws LogKVException.Corruption if it has no valid header
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
-     * @throws IOException if the file cannot be read, or the output not be written
+     * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
         new ManifestDump(out).dump(file.name(), ManifestFile.read(file));

@@ -10,19 +10,21 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * A manifest file that is open for appending. It has its full length from the start. So an append
- * cannot run out of space, and a file that is shorter than its header says is damaged.
+ * One manifest file, open for appending. It is preallocated to its full length, so an append cannot
+ * run out of space, and a file that is shorter than its header says is corrupt.
  *
- * <p>For one thread at a time. After any failure it is closed and never used again.
+ * <p>Not thread-safe. After any failure it is closed and never used again.
  */
 final class ManifestFile implements AutoCloseable {
 
     private static final int BLOCK_BYTES = 4096;
 
-    /** The room for edits grows with the version: by this many times its length. */
+    /** The space for edits grows by this multiple of the size of the file's initial version. */
     private static final int GROWTH = 3;
 
-    /** The most bytes of edits in one file. Limits how long an open replays them. */
+    /**
+     * Maximum bytes of edits in one file, which bounds the replay time when the store is opened.
+     */
     private static final long EDIT_BYTES_MAX = 64 << 20;
 
     private final StoreFile file;
@@ -36,10 +38,10 @@ final class ManifestFile implements AutoCloseable {
     }
 
     /**
-     * Begins a file with a version. Its bytes and its name are durable when this returns. If this
-     * throws, the file may or may not be there after a crash.
+     * Creates a file that starts with a version. Its bytes and its name are durable when this
+     * returns. If this throws, the file may or may not exist after a crash.
      *
-     * @param roomBytes the least room for edits, in bytes
+     * @param roomBytes minimum space for edits, in bytes
      */
     static ManifestFile create(
             Directory directory,
@@ -71,21 +73,21 @@ final class ManifestFile implements AutoCloseable {
         }
     }
 
-    /** Returns the length of a file that begins with the record of a version. */
+    /** Returns the length of a file that starts with the given version record. */
     static long capacity(byte[] record, long roomBytes) {
         long diskBudget = Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX);
         long used = ManifestHeader.BYTES + (long) record.length;
         return (used + diskBudget + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
-    /** Deletes an unfinished file, which must not take the last space of a full device. */
+    /** Deletes an unfinished file, so that it does not take the last space on a full disk. */
     private static void discard(
             Directory directory, String unfinished, StoreFile file, Throwable failure) {
         Cleanup.after(failure, file::close);
         Cleanup.after(failure, () -> directory.deleteIfPresent(unfinished));
     }
 
-    /** Reads all of a manifest. */
+    /** Reads an entire manifest file. */
     static byte[] read(StoreFile file) throws IOException {
         long size = file.size();
         if (size > Integer.MAX_VALUE - Long.BYTES) {
@@ -110,7 +112,7 @@ final class ManifestFile implements AutoCloseable {
         return bytes <= header.capacity() - end;
     }
 
-    /** Appends a record, durable when this returns. */
+    /** Appends a record and syncs it. */
     void append(byte[] record) throws IOException {
         ManifestRecord.seal(record, header, end);
         file.write(end, MemorySegment.ofArray(record));

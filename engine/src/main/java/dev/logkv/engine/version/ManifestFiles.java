@@ -4,8 +4,8 @@ import dev.logkv.engine.codec.NumberedName;
 import java.util.OptionalLong;
 
 /**
- * Names of manifests: the number, zero-padded so that a listing sorts, and {@code .manifest}. The
- * greatest number counts.
+ * The names of manifest files: a number, zero-padded so that names sort in order, and {@code
+ * .manifest}. The file with the highest number is the current one.
  */
 public final class ManifestFiles {
 
@@ -18,7 +18,7 @@ public final class ManifestFiles {
         return NumberedName.of(number, KIND);
     }
 
-    /** Name of a manifest while it is being written. */
+    /** Returns the temporary name of a manifest that is being created. */
     static String unfinishedName(long number) {
         return NumberedName.of(number, UNFINISHED);
     }
@@ -27,7 +27,7 @@ public final class ManifestFiles {
         return NumberedName.number(name, UNFINISHED).isPresent();
     }
 
-    /** Returns the number in a manifest's name, or nothing for another file. */
+    /** Returns the number in a manifest's name, or empty for any other file. */
     public static OptionalLong number(String name) {
         return NumberedName.number(name, KIND);
     }

@@ -8,31 +8,31 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * The header of a manifest. Byte map: docs/format/manifest.md.
+ * The header of a manifest file. Format: docs/format/manifest.md.
  *
- * @param storeId the store that it belongs to
- * @param number of this manifest; the first is 1
- * @param hashSeed of the hash of keys in all tables of the store
+ * @param storeId id of the store that it belongs to
+ * @param number the manifest's number; the first is 1
+ * @param hashSeed seed of the key hash in all tables of the store
  * @param capacity length of the file in bytes
  */
 record ManifestHeader(UUID storeId, long number, long hashSeed, long capacity) {
 
-    /** Bytes of the header; the first record follows. On disk: never change. */
+    /** Size of the header; the first record follows it. On disk: never change. */
     static final int BYTES = 60;
 
-    /** Newest version that this release reads. */
+    /** The newest format version that this release reads. */
     static final short VERSION = 2;
 
-    /** What a manifest without a branch is written in, so that earlier releases read it. */
+    /** The format version of a manifest without a branch, so that earlier releases can read it. */
     private static final short VERSION_WITHOUT_BRANCH = 1;
 
     private static final int HASH_SEED = 40;
     private static final int CAPACITY = 48;
 
     /**
-     * Returns the header of a manifest.
+     * Returns the encoded header.
      *
-     * @param hasBranch whether it says which copy of a store it is for
+     * @param hasBranch whether the manifest records a {@linkplain Version#branch() branch}
      */
     byte[] toBytes(boolean hasBranch) {
         short version = hasBranch ? VERSION : VERSION_WITHOUT_BRANCH;
@@ -46,9 +46,10 @@ record ManifestHeader(UUID storeId, long number, long hashSeed, long capacity) {
     }
 
     /**
-     * Reads the header at the start of a file's bytes, which may be anything.
+     * Parses the header at the start of a file's untrusted bytes.
      *
-     * @throws LogKVException.Corruption if it is not the header of that manifest
+     * @throws LogKVException.Corruption if it is not a valid header for the manifest with this
+     *     number
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     static ManifestHeader read(byte[] bytes, String file, long number) {

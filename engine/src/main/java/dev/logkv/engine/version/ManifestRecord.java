@@ -5,17 +5,17 @@ import java.lang.foreign.MemorySegment;
 import java.util.zip.CRC32C;
 
 /**
- * One record of a manifest: the whole version that a file begins with, or an edit. Byte map:
- * docs/format/manifest.md.
+ * Encodes one manifest record: either the complete version at the start of a file, or an edit.
+ * Format: docs/format/manifest.md.
  *
  * <pre>
- *  0  checksum  u32  CRC32C of store id, file number and offset, and all after it
- *  4  length    u32  of the whole record; zero never parses
+ *  0  checksum  u32  CRC32C of store id, file number, offset and the rest of the record
+ *  4  length    u32  of the entire record; zero is never valid
  *  8  kind      u8   version or edit
- *  9  ...            next number of the version; changes
+ *  9  ...            a version's next number; then the changes
  * </pre>
  *
- * The checksum depends on the place, so a record from another file or another offset is never
+ * The checksum covers the record's location, so a record from another file or offset is never
  * valid.
  */
 final class ManifestRecord {
@@ -24,10 +24,10 @@ final class ManifestRecord {
     static final int LENGTH = 4;
     static final int KIND = 8;
 
-    /** The fewest bytes of a record. */
+    /** Minimum size of a record. */
     static final int BYTES_MIN = KIND + 1;
 
-    /** Kind of a record with a whole version. On disk: never renumber. */
+    /** Kind of a record with a complete version. On disk: never renumber. */
     static final int VERSION = 1;
 
     /** Kind of a record with an edit. On disk: never renumber. */
@@ -35,14 +35,14 @@ final class ManifestRecord {
 
     private ManifestRecord() {}
 
-    /** Returns the record of a version, complete but for its checksum. */
+    /** Returns the record of a version, without its checksum. */
     static byte[] of(Version version) {
         EditOutput out = begin(VERSION);
         VersionFormat.write(version, out);
         return end(out);
     }
 
-    /** Returns the record of an edit, complete but for its checksum. */
+    /** Returns the record of an edit, without its checksum. */
     static byte[] of(Edit edit) {
         EditOutput out = begin(EDIT);
         EditFormat.write(edit, out);
@@ -63,13 +63,13 @@ final class ManifestRecord {
         return record;
     }
 
-    /** Completes a record for its place. */
+    /** Sets a record's checksum for the given file and offset. */
     static void seal(byte[] record, ManifestHeader header, long offset) {
         MemorySegment.ofArray(record)
                 .set(Layouts.U32, CHECKSUM, checksum(header, offset, record, 0, record.length));
     }
 
-    /** Returns the checksum of a record for its place. */
+    /** Returns the checksum of a record at the given file and offset. */
     static int checksum(ManifestHeader header, long offset, byte[] bytes, int from, int length) {
         byte[] place = new byte[4 * Long.BYTES];
         MemorySegment fields = MemorySegment.ofArray(place);

@@ -14,9 +14,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be read from a damaged manifest: all intact records, before and after the damage. That
- * is not a whole version. But for most tables it tells whether they belong to the store, were
- * merged into others already, or are cut.
+ * The information that repair can recover from a corrupt manifest, using all intact records before
+ * and after the corruption. It is not a complete version, but for most tables it shows whether they
+ * are live, already compacted away, or cut.
  */
 public final class ManifestSalvage {
 
@@ -27,12 +27,12 @@ public final class ManifestSalvage {
 
     private ManifestSalvage() {}
 
-    /** Returns what is known without any manifest: nothing. */
+    /** Returns an empty result, for a store without a manifest. */
     public static ManifestSalvage nothing() {
         return new ManifestSalvage();
     }
 
-    /** Returns what a whole version says. */
+    /** Returns the information in a complete version. */
     public static ManifestSalvage of(Version version) {
         ManifestSalvage all = new ManifestSalvage();
         for (Run run : version.runs()) {
@@ -44,9 +44,9 @@ public final class ManifestSalvage {
     }
 
     /**
-     * Reads what is whole of a manifest.
+     * Reads the intact records of a manifest.
      *
-     * @param storeId the store that it belongs to, of whose other files it is known
+     * @param storeId id of the store, as known from its other files
      */
     public static ManifestSalvage read(Directory directory, long number, UUID storeId)
             throws IOException {
@@ -58,14 +58,15 @@ public final class ManifestSalvage {
         } catch (LogKVException.Corruption tooLong) {
             return found;
         }
-        // The checksums of records need nothing else of the header.
+        // Record checksums depend on no other header field.
         ManifestHeader header = new ManifestHeader(storeId, number, 0, bytes.length);
         ManifestScanner scanner = new ManifestScanner(name, bytes, header);
         while (scanner.nextAnywhere()) {
             try {
                 scanner.changes().forEach(found::apply);
             } catch (LogKVException.Corruption unreadable) {
-                // whole, but nothing that this release writes: as good as missing
+                // The checksum is valid, but this release writes no such record: treat it as
+                // missing.
             }
         }
         return found;
@@ -100,24 +101,25 @@ public final class ManifestSalvage {
         return List.copyOf(tables.values());
     }
 
-    /** Returns what is known of a table, or null. */
+    /** Returns the metadata of a table, or null if it is unknown. */
     public @Nullable TableMeta table(long number) {
         return tables.get(number);
     }
 
     /**
-     * Returns the ids of the segments that have values of the tables. Only a whole version tells.
+     * Returns the ids of the value segments that the tables point to. Empty unless this was made
+     * from a complete version.
      */
     public Set<Long> segments() {
         return Set.copyOf(segments);
     }
 
-    /** Returns whether a table is known to have left the store. */
+    /** Returns whether a table is known to have been removed from the store. */
     public boolean isRemoved(long number) {
         return removed.contains(number);
     }
 
-    /** Returns where the log began at last, as far as is known, or null. */
+    /** Returns the last known start of the log, or null. */
     public @Nullable LogAnchor anchor() {
         return anchor;
     }

@@ -7,11 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads the records of a manifest in their order. Stops at the first bytes that are not a record,
- * and says why.
+ * Reads the records of a manifest in order. It stops at the first bytes that are not a valid
+ * record, and reports why. Not thread-safe.
  *
- * <p>A crash during an append leaves one bad record, and nothing after it, because an append starts
- * only when the one before it is durable. So a bad record that is followed by a good one is damage.
+ * <p>A crash during an append leaves at most a torn tail of one record, because an append starts
+ * only after the previous one is durable. An invalid record followed by a valid one is therefore
+ * corruption.
  */
 final class ManifestScanner {
 
@@ -26,7 +27,7 @@ final class ManifestScanner {
     private int end = ManifestHeader.BYTES;
     private String stop = "";
 
-    /** See {@link #contentEnd()}; 0 until it is asked for. */
+    /** Caches {@link #contentEnd()}; 0 until first computed. */
     private int contentEnd;
 
     ManifestScanner(String file, byte[] bytes, ManifestHeader header) {
@@ -39,7 +40,8 @@ final class ManifestScanner {
     /**
      * Moves to the next record; returns false if the records end here.
      *
-     * @throws LogKVException.Corruption if they cannot end there
+     * @throws LogKVException.Corruption if the first record is invalid, or a valid record follows
+     *     an invalid one
      */
     boolean next() {
         offset = end;
@@ -57,7 +59,9 @@ final class ManifestScanner {
         return true;
     }
 
-    /** Moves to the next whole record of any kind, wherever it begins; false if there is none. */
+    /**
+     * Moves to the next intact record of any kind, at any offset; returns false if there is none.
+     */
     boolean nextAnywhere() {
         for (int at = end; at + ManifestRecord.BYTES_MIN <= bytes.length; at++) {
             int kind = bytes[at + ManifestRecord.KIND];
@@ -88,7 +92,7 @@ final class ManifestScanner {
         }
     }
 
-    /** Returns why there is no record at an offset; empty if there is one. */
+    /** Returns why there is no valid record at an offset, or an empty string if there is one. */
     private String problemAt(int at) {
         if (at + ManifestRecord.BYTES_MIN > bytes.length) {
             return "the file ends";
@@ -121,7 +125,7 @@ final class ManifestScanner {
         return end;
     }
 
-    /** Returns why there is no next record, in words. */
+    /** Returns a description of why there is no next record. */
     String stop() {
         return stop;
     }
@@ -132,9 +136,9 @@ final class ManifestScanner {
     }
 
     /**
-     * Returns the version that the first record holds.
+     * Returns the version in the first record.
      *
-     * @throws LogKVException.Corruption if it is not one
+     * @throws LogKVException.Corruption if the record is not a valid version
      */
     Version version() {
         try {
@@ -145,9 +149,9 @@ final class ManifestScanner {
     }
 
     /**
-     * Returns the edit that the current record holds.
+     * Returns the edit in the current record.
      *
-     * @throws LogKVException.Corruption if it is not one
+     * @throws LogKVException.Corruption if the record is not a valid edit
      */
     Edit edit() {
         try {
@@ -158,9 +162,9 @@ final class ManifestScanner {
     }
 
     /**
-     * Returns the version that the edit of the current record leads to.
+     * Applies the current record's edit and returns the resulting version.
      *
-     * @throws LogKVException.Corruption if it does not fit
+     * @throws LogKVException.Corruption if the edit is invalid for the version
      */
     Version apply(Edit edit, Version version) {
         try {
@@ -178,7 +182,7 @@ final class ManifestScanner {
         return new EditInput(bytes, offset + ManifestRecord.BYTES_MIN, end);
     }
 
-    /** Returns whether only zeros follow the place where the records ended. */
+    /** Returns whether only zeros follow the end of the records. */
     boolean isBlankAfter() {
         return contentEnd() == end;
     }
@@ -198,8 +202,8 @@ final class ManifestScanner {
     }
 
     /**
-     * Returns the place after which there are only zeros, or where the records ended if that is
-     * later. Most of a manifest is room for later edits, so the search compares it in pieces.
+     * Returns the offset after which there are only zeros, or the end of the records if that is
+     * later. Most of a manifest is unused space, so the search compares whole chunks.
      */
     private int contentEnd() {
         if (contentEnd < end) {

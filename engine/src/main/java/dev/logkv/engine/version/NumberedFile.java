@@ -11,14 +11,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file whose name has the form of a store's, in the digits of any script.
+ * A file whose name has the form of a store file's name, with digits of any script.
  *
- * @param name in the directory
- * @param storeName the same in ASCII digits, by which a store finds it
- * @param number that the name says
- * @param zero which digits they are: the code point of their zero
- * @param isWhole whether it has a whole header
- * @param store that its header names; without one, the store that it probably belongs to, or null
+ * @param name the name in the directory
+ * @param storeName the same name with ASCII digits, under which a store looks for it
+ * @param number the number in the name
+ * @param zero the code point of the script's digit zero
+ * @param isWhole whether the file has an intact header
+ * @param store the store id in its header; without a header, the id of the store that it probably
+ *     belongs to, or null
  */
 record NumberedFile(
         String name,
@@ -35,17 +36,20 @@ record NumberedFile(
     /** Longer than the header of any kind of file. */
     private static final int HEADER_BYTES_MAX = 4096;
 
-    /** Returns whether a name has the form of a store's, in any digits. */
+    /** Returns whether a name has the form of a store file's name, with any digits. */
     static boolean isOfStore(String name) {
         return NAME.matcher(name).matches() || isUnreadable(name);
     }
 
-    /** Returns whether a name has the form of a store's, but for digits that are not ASCII. */
+    /** Returns whether a name has the form of a store file's name, but with non-ASCII digits. */
     static boolean isForeign(String name) {
         return !isAscii(name) && NAME.matcher(name).matches();
     }
 
-    /** Returns whether a name may be such a one, and this process cannot decode it. */
+    /**
+     * Returns whether a name may be that of a store file, with digits that this process cannot
+     * decode.
+     */
     static boolean isUnreadable(String name) {
         return UNREADABLE.matcher(name).matches();
     }
@@ -81,7 +85,9 @@ record NumberedFile(
         return !isAscii(name);
     }
 
-    /** Returns whether it was being written when a process ended: it holds nothing. */
+    /**
+     * Returns whether this is a temporary file that a process left incomplete. It contains no data.
+     */
     boolean isUnfinished() {
         return name.endsWith(".tmp");
     }

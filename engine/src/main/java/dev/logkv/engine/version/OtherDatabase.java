@@ -13,10 +13,11 @@ public final class OtherDatabase {
     private OtherDatabase() {}
 
     /**
-     * Returns a message that names the engine and how to migrate, or nothing if there is no such
-     * file, or if the directory has a store too: earlier releases created those.
+     * Returns a message that names the engine and explains how to migrate. Returns empty if no file
+     * belongs to another engine, or if the directory also contains a LogKV store, which earlier
+     * releases allowed.
      *
-     * @param names of all files in the directory
+     * @param names the names of all files in the directory
      */
     public static Optional<String> describe(List<String> names) {
         if (names.stream().anyMatch(NumberedFile::isOfStore)) {

@@ -8,16 +8,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables that together are one sorted sequence: their key ranges do not overlap.
+ * A sorted run: a sequence of tables whose key ranges do not overlap. Immutable.
  *
- * @param id of the run; of two runs of one level, the one with the greater id is newer
+ * @param id id of the run; within a level, the run with the higher id is newer
  * @param level 0 for flushed tables, up to {@link Version#BOTTOM}
- * @param into id of the run that it is being merged into, step by step, or 0
- * @param tables ordered by their first keys; may be empty while other runs are merged into this one
+ * @param into id of the run that this one is being compacted into, or 0
+ * @param tables the tables, ordered by first key; may be empty while this run is the target of a
+ *     compaction
  */
 public record Run(long id, int level, long into, List<TableMeta> tables) {
 
-    /** From the newest run to the oldest. */
+    /** Orders runs from newest to oldest. */
     static final Comparator<Run> NEWEST_FIRST =
             (a, b) ->
                     a.level != b.level
@@ -28,7 +29,7 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
         tables = List.copyOf(tables);
     }
 
-    /** Returns the table of a number, or null. */
+    /** Returns the table with the given number, or null. */
     public @Nullable TableMeta table(long number) {
         for (TableMeta table : tables) {
             if (table.number() == number) {
@@ -39,8 +40,9 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
     }
 
     /**
-     * Returns the tables that may have keys from first to last, both inclusive. That includes a
-     * table that ends where the range begins, because its end may be a key.
+     * Returns the tables that may contain keys from {@code first} to {@code last}, both inclusive.
+     * That includes a table that ends at {@code first}, because its upper bound may be a key rather
+     * than the exclusive end of a range tombstone.
      */
     public List<TableMeta> overlapping(BucketKey first, BucketKey last) {
         int from = firstIndex(table -> table.last().compareTo(first) >= 0);
@@ -48,7 +50,10 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
         return from < to ? tables.subList(from, to) : List.of();
     }
 
-    /** Returns the index of the first table that meets a condition, as all tables after it do. */
+    /**
+     * Returns the index of the first table that meets a condition, which all later tables must also
+     * meet.
+     */
     private int firstIndex(Predicate<TableMeta> condition) {
         int low = 0;
         int high = tables.size();
@@ -63,12 +68,12 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
         return low;
     }
 
-    /** Returns about how many bytes of its files are in use. */
+    /** Returns the estimated bytes of its table files that are not cut off. */
     public long liveBytes() {
         return tables.stream().mapToLong(TableMeta::liveBytes).sum();
     }
 
-    /** Returns how many bytes of segments its tables point to. */
+    /** Returns the bytes in value segments that its tables point to. */
     public long valueBytes() {
         return tables.stream()
                 .flatMap(table -> table.references().stream())

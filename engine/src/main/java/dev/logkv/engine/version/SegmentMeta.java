@@ -1,11 +1,11 @@
 package dev.logkv.engine.version;
 
 /**
- * A segment with values that tables point to, as a version lists it.
+ * A version's metadata for one value segment, like RocksDB's {@code BlobFileMetaData}.
  *
  * @param id see {@link dev.logkv.engine.entry.SegmentId}
  * @param fileBytes length of its file
- * @param liveCount how many of its operations tables point to
- * @param liveBytes length of those operations
+ * @param liveCount the number of its operations that tables point to
+ * @param liveBytes the total size of those operations
  */
 public record SegmentMeta(long id, long fileBytes, long liveCount, long liveBytes) {}

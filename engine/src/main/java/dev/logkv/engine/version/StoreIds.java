@@ -5,8 +5,9 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * The ids of checkpoints and of repaired and restored stores, which tell backups where such a store
- * comes from. Layout: docs/format/backup.md.
+ * Creates and decodes the store ids of repaired stores and the branch ids of checkpoints and
+ * restored stores. Backups use them to determine the origin of such a store. Format:
+ * docs/format/backup.md.
  */
 public final class StoreIds {
 
@@ -29,12 +30,14 @@ public final class StoreIds {
                 lower == original.getLeastSignificantBits() ? ~lower : lower);
     }
 
-    /** Returns whether two store ids are equal, or come from one store by repairs. */
+    /** Returns whether two store ids are equal, or derive from the same store through repairs. */
     public static boolean areRelated(UUID one, UUID other) {
         return one.getMostSignificantBits() == other.getMostSignificantBits();
     }
 
-    /** Returns a new branch that records of which store, and where in its log, a checkpoint is. */
+    /**
+     * Returns a new branch id that records a checkpoint's source store and next sequence number.
+     */
     public static UUID checkpointBranch(UUID source, long nextSequence, RandomGenerator random) {
         return new UUID(
                 random.nextLong(),
@@ -53,7 +56,7 @@ public final class StoreIds {
         return (int) ((sequence * SEQUENCE_MIX) >>> Integer.SIZE);
     }
 
-    /** Returns whether two checkpoints were made of one store. */
+    /** Returns whether two checkpoints were made from the same store. */
     public static boolean haveSameSource(UUID branch, UUID other) {
         return (branch.getLeastSignificantBits() >>> Integer.SIZE)
                 == (other.getLeastSignificantBits() >>> Integer.SIZE);

@@ -11,15 +11,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A manifest as it was read from its file.
+ * The result of reading and replaying one manifest file. Immutable.
  *
- * @param number of the file
+ * @param number the file's number
  * @param bytes length of the file
- * @param storeId the store that it belongs to
- * @param hashSeed of the hash of keys in all tables
- * @param version the version that all its edits lead to
- * @param end where the edits end
- * @param torn why they end there if more data follows, or null
+ * @param storeId id of the store that it belongs to
+ * @param hashSeed seed of the key hash in all tables
+ * @param version the version after all edits
+ * @param end the offset at which the edits end
+ * @param torn why the edits end there if a torn tail follows, or null
  */
 public record StoredManifest(
         long number,
@@ -30,14 +30,17 @@ public record StoredManifest(
         long end,
         @Nullable String torn) {
 
-    /** While there is no manifest, this file marks all others as those of an unfinished restore. */
+    /**
+     * The marker file of a restore. While there is no manifest, it marks all other files as an
+     * unfinished restore.
+     */
     public static final String RESTORING = "restore.tmp";
 
     /**
-     * Reads the newest manifest of a directory, or returns null if it has none. Changes nothing.
+     * Reads the newest manifest of a directory, or returns null if it has none. Modifies no files.
      *
-     * @throws LogKVException.Corruption if it is damaged. An older manifest cannot replace it,
-     *     because it may list tables that were deleted
+     * @throws LogKVException.Corruption if it is corrupt. An older manifest is no fallback, because
+     *     it may list deleted tables
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static @Nullable StoredManifest newest(Directory directory) throws IOException {
@@ -45,7 +48,7 @@ public record StoredManifest(
         return number == 0 ? null : read(directory, ManifestFiles.name(number), number);
     }
 
-    /** Returns the greatest number of a manifest, or 0. */
+    /** Returns the highest manifest number in a directory, or 0 if there is no manifest. */
     public static long newestNumber(Directory directory) throws IOException {
         long newest = 0;
         for (String name : directory.list()) {
@@ -54,7 +57,7 @@ public record StoredManifest(
         return newest;
     }
 
-    /** Reads a manifest, whatever name its file has. */
+    /** Reads a manifest from a file with any name. */
     static StoredManifest read(Directory directory, String name, long number) throws IOException {
         byte[] bytes;
         try (StoreFile file = directory.open(name)) {
@@ -88,10 +91,10 @@ public record StoredManifest(
     }
 
     /**
-     * Checks that it is still the store that was opened, and no copy of it either: that gives the
-     * same numbers to other files.
+     * Checks that this manifest belongs to the store that was opened. A checkpoint or other branch
+     * of that store is refused too, because it uses the same numbers for different files.
      *
-     * @throws LogKVException.Corruption if it belongs to another one
+     * @throws LogKVException.Corruption if it belongs to another store or branch
      */
     public void checkStore(UUID openedId, long openedHashSeed, UUID openedBranch) {
         if (!storeId.equals(openedId)
@@ -101,18 +104,16 @@ public record StoredManifest(
         }
     }
 
-    /**
-     * Returns the error for a reader that finds a file of another store, or of a copy of its own.
-     */
+    /** Returns the error for a reader that finds a file of another store or branch. */
     public static LogKVException.Corruption replaced(String file) {
         return new LogKVException.Corruption(
                 file, 0, "another store has taken the place of this one: open it anew");
     }
 
     /**
-     * Checks that a directory without a manifest has no data either.
+     * Checks that a directory without a manifest has no data files either.
      *
-     * @throws LogKVException.Corruption if it has
+     * @throws LogKVException.Corruption if it has data files
      */
     public static void checkNotLost(Directory directory) throws IOException {
         checkNotRestoring(directory);
@@ -139,9 +140,9 @@ public record StoredManifest(
     }
 
     /**
-     * Refuses the files of an unfinished restore, which would pass for a damaged or empty store.
+     * Refuses an unfinished restore, whose files would look like a corrupt or empty store.
      *
-     * @throws LogKVException.Io if a directory has those
+     * @throws LogKVException.Io if the directory contains an unfinished restore
      */
     public static void checkNotRestoring(Directory directory) throws IOException {
         if (isRestoring(directory)) {

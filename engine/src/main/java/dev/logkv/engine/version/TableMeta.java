@@ -8,16 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table as a version lists it. A merge has several steps, from the first key to the last, and
- * each step is durable by itself. What a step has merged is cut off from the front of its source
- * tables, although it is still in their files.
+ * A version's metadata for one table, like RocksDB's {@code FileMetaData}. A compaction proceeds in
+ * key order in steps, each of which is durable by itself. The entries that a step has consumed are
+ * <i>cut</i> from the front of the input table: they remain in the file, but are no longer read.
  *
- * @param number of the table, which its file's name says
- * @param properties what the table says about itself
- * @param cutFrom where the table now begins: nothing before this place is to be read; null for all
- *     of it
- * @param cutEntries how many entries lie before that place
- * @param cutReferences what these entries point to
+ * @param number the table's number, which is also in its file name
+ * @param properties the properties stored in the table file
+ * @param cutFrom the key before which nothing may be read, or null if the table is not cut
+ * @param cutEntries the number of entries before {@code cutFrom}
+ * @param cutReferences the value references of those entries
  */
 public record TableMeta(
         long number,
@@ -34,29 +33,29 @@ public record TableMeta(
         return new TableMeta(number, properties, null, 0, List.of());
     }
 
-    /** Returns this table with more cut off. */
+    /** Returns this table, cut at a later key. */
     public TableMeta cut(BucketKey from, long entries, List<ValueReference> references) {
         return new TableMeta(number, properties, from, entries, references);
     }
 
-    /** Returns the first place that may be read. */
+    /** Returns the lower bound of the keys that may be read. */
     public BucketKey first() {
         return cutFrom != null && cutFrom.compareTo(properties.first()) > 0
                 ? cutFrom
                 : properties.first();
     }
 
-    /** Returns the last key, or where the last range deletion ends. */
+    /** Returns the upper bound: the last key, or the end of the last range tombstone. */
     public BucketKey last() {
         return properties.last();
     }
 
-    /** Returns how many entries are left. */
+    /** Returns the number of entries that are not cut off. */
     public long entries() {
         return properties.entries() - cutEntries;
     }
 
-    /** Returns exactly what the remaining entries point to. */
+    /** Returns the exact value references of the remaining entries. */
     public List<ValueReference> references() {
         if (cutReferences.isEmpty()) {
             return properties.references();
@@ -67,7 +66,7 @@ public record TableMeta(
         return tally.references();
     }
 
-    /** Returns about how many bytes of the file are still in use. */
+    /** Returns the estimated bytes of the file that are not cut off. */
     public long liveBytes() {
         return properties.entries() == 0
                 ? properties.fileBytes()

@@ -6,25 +6,26 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store consists of at one moment: its runs of tables, and where its log begins. Immutable.
+ * The state of the LSM tree at one point in time: its sorted runs, its value segments and the start
+ * of the log. Immutable.
  *
- * <p>Runs are ordered from the newest to the oldest: by level, and within a level by descending id.
- * Every operation in a run is newer than every operation on the same key in the runs after it.
+ * <p>Runs are ordered from newest to oldest: by level, and within a level by descending id. Every
+ * operation in a run is newer than every operation on the same key in the runs after it.
  *
- * @param log where the log begins
- * @param nextNumber greater than the number of every table and the id of every run so far
- * @param runs the newest first
- * @param segments those with values that the tables point to, ordered by id
- * @param branch {@link #TRUNK}, or which copy of a store this is: one that goes on by itself, with
- *     the same sequence numbers as the others
+ * @param log the start of the log; everything before it is in tables
+ * @param nextNumber greater than every table number and run id so far
+ * @param runs the sorted runs, newest first
+ * @param segments the value segments that the tables point to, ordered by id
+ * @param branch {@link #TRUNK}, or the id of an independent copy of a store, such as a checkpoint
+ *     or a restored store. Branches use the same sequence numbers for different writes
  */
 public record Version(
         LogAnchor log, long nextNumber, List<Run> runs, List<SegmentMeta> segments, UUID branch) {
 
-    /** The branch of a store that is no copy. On disk: never change. */
+    /** The branch of a store that is not a copy. On disk: never change. */
     public static final UUID TRUNK = new UUID(0, 0);
 
-    /** The last level, which has at most one run. On disk: never change. */
+    /** The bottom level, which has at most one run. On disk: never change. */
     public static final int BOTTOM = 7;
 
     public static final Version EMPTY =
@@ -36,10 +37,12 @@ public record Version(
     }
 
     /**
-     * Returns the version that an edit leads to. The changes are applied in their order, and what a
-     * change names must exist then. The order of runs and tables is checked only at the end.
+     * Returns the version that results from an edit. The changes are applied in order, and each
+     * must refer only to runs and tables that exist at that point. The order of runs and tables is
+     * checked only at the end.
      *
-     * @throws IllegalStateException if the edit does not fit: a bug, or a damaged manifest
+     * @throws IllegalStateException if the edit is invalid for this version, which means a bug or a
+     *     corrupt manifest
      */
     public Version apply(Edit edit) {
         VersionBuilder builder = new VersionBuilder(this);
@@ -48,38 +51,38 @@ public record Version(
     }
 
     /**
-     * Returns whether the log may never have been begun: then a store without any other file is a
-     * new one, whose creation was broken off. See {@link #withBegunLog}.
+     * Returns whether the log may never have been started. If so, a store with no other files is a
+     * new store whose creation was interrupted. See {@link #withBegunLog}.
      */
     public boolean isNew() {
         return nextNumber == 1 && runs.isEmpty() && log.equals(LogAnchor.FIRST);
     }
 
     /**
-     * Returns this version for a store whose log was begun. That shows in the next number alone,
-     * which leaves out the first.
+     * Returns this version, marked as having a started log. The mark is a next number of at least
+     * 2, so number 1 is skipped.
      */
     Version withBegunLog() {
         return new Version(log, Math.max(2, nextNumber), runs, segments, branch);
     }
 
-    /** Returns this version for a store whose log is to be begun again: nothing is in it yet. */
+    /** Returns this version without the mark of a started log, if the store is still empty. */
     Version withLogToBegin() {
         return runs.isEmpty() && log.equals(LogAnchor.FIRST) ? EMPTY.in(branch) : this;
     }
 
-    /** Returns this version in another branch. */
+    /** Returns this version with another branch id. */
     public Version in(UUID other) {
         return new Version(log, nextNumber, runs, segments, other);
     }
 
-    /** Returns the run of an id, or null. */
+    /** Returns the run with the given id, or null. */
     public @Nullable Run run(long id) {
         int index = indexOf(id);
         return index < 0 ? null : runs.get(index);
     }
 
-    /** Returns a segment with values, or null. */
+    /** Returns the value segment with the given id, or null. */
     public @Nullable SegmentMeta segment(long id) {
         return segments.stream().filter(segment -> segment.id() == id).findFirst().orElse(null);
     }
@@ -90,7 +93,7 @@ public record Version(
     }
 
     /**
-     * Returns the runs after one: all that may hold older operations on its keys.
+     * Returns the runs after the given one: all that may contain older operations on its keys.
      *
      * @throws IllegalArgumentException if there is no such run
      */
@@ -102,12 +105,12 @@ public record Version(
         return runs.subList(index + 1, runs.size());
     }
 
-    /** Returns about how many bytes of table files are in use. */
+    /** Returns the estimated bytes of table files that are not cut off. */
     public long liveBytes() {
         return runs.stream().mapToLong(Run::liveBytes).sum();
     }
 
-    /** Returns how many tables there are. */
+    /** Returns the number of tables. */
     public int tableCount() {
         return runs.stream().mapToInt(run -> run.tables().size()).sum();
     }

@@ -19,15 +19,17 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Applies the changes of an edit to a version, and refuses those that do not fit.
+ * Applies the changes of an edit to a version and validates them. An invalid change throws {@link
+ * IllegalStateException}. Not thread-safe.
  *
- * <p>What a change names must exist when the change is applied. These rules are checked only after
- * all changes, so that a table may join a run before the table that it replaces has left:
+ * <p>A run or table that a change refers to must exist when the change is applied. The following
+ * invariants are checked only after all changes, so that a table may be added to a run before the
+ * table that it replaces is removed:
  *
  * <ul>
  *   <li>The tables of a run do not overlap.
  *   <li>No table is in two runs.
- *   <li>All runs between one that is being merged and its target are merged into the same target.
+ *   <li>All runs between a compaction's source run and its target have the same target.
  * </ul>
  */
 final class VersionBuilder {
@@ -41,7 +43,7 @@ final class VersionBuilder {
     private final Map<Long, RunBuilder> runs = new LinkedHashMap<>();
     private final Set<Long> added = new HashSet<>();
 
-    /** Segments with values by their ids, and the lengths of their files. */
+    /** The file lengths of the value segments, by segment id. */
     private final SortedMap<Long, Long> segments = new TreeMap<>();
 
     private LogAnchor log;
@@ -173,8 +175,8 @@ final class VersionBuilder {
     }
 
     /**
-     * Checks that no more references are cut off than the table has, and that its entries can have
-     * the others.
+     * Checks that a table's cut references do not exceed its references, and that it has enough
+     * entries for the remaining ones.
      */
     private static void checkReferences(TableMeta table) {
         long count = 0;
@@ -229,7 +231,7 @@ final class VersionBuilder {
         return new Version(log, nextNumber, built, segments(built), branch);
     }
 
-    /** Returns the segments that tables point to. The others leave the version. */
+    /** Returns the segments that tables point to. The others are dropped from the version. */
     private List<SegmentMeta> segments(List<Run> built) {
         ReferenceTally tally = new ReferenceTally();
         for (Run run : built) {
@@ -318,7 +320,7 @@ final class VersionBuilder {
         return run;
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // as below
+    @SuppressWarnings("AnnotateFormatMethod") // see misfit
     private static void require(boolean fits, String format, Object... values) {
         if (!fits) {
             throw misfit(format, values);
@@ -326,13 +328,13 @@ final class VersionBuilder {
     }
 
     @SuppressWarnings(
-            "AnnotateFormatMethod") // its annotation is in a library that the engine does without
+            "AnnotateFormatMethod") // the engine does not depend on the annotation's library
     private static IllegalStateException misfit(String format, Object... values) {
         return new IllegalStateException(
                 "the edit does not fit: " + String.format(Locale.ROOT, format, values));
     }
 
-    /** A run that is being changed. As long as nothing changes, it is the run from before. */
+    /** A mutable run. If it is not modified, {@link #build} returns the original instance. */
     private static final class RunBuilder {
 
         final long id;
@@ -353,7 +355,7 @@ final class VersionBuilder {
             return touched ? tables.size() : before.tables().size();
         }
 
-        /** Returns the tables by their numbers. The caller may change the map. */
+        /** Returns the tables by number. The caller may modify the map. */
         Map<Long, TableMeta> tables() {
             if (!touched) {
                 touched = true;
@@ -370,8 +372,8 @@ final class VersionBuilder {
             for (int i = 1; i < sorted.size(); i++) {
                 TableMeta left = sorted.get(i - 1);
                 TableMeta right = sorted.get(i);
-                // They may be equal: the left one may end with a range deletion, whose end is
-                // exclusive.
+                // The bounds may be equal: the left table may end with a range tombstone, whose end
+                // is exclusive.
                 require(
                         left.last().compareTo(right.first()) <= 0,
                         "tables %d and %d of run %d overlap: one ends at %s, one begins at %s",

@@ -6,16 +6,16 @@ import dev.logkv.engine.log.LogAnchor;
 import java.util.List;
 import java.util.UUID;
 
-/** One thing that an {@link Edit} changes. */
+/** One change within a version {@link Edit}. */
 public sealed interface VersionChange {
 
     /** Adds an empty run. */
     record AddRun(long id, int level) implements VersionChange {}
 
-    /** Removes a run, which has no tables any more. */
+    /** Removes a run, which must be empty. */
     record RemoveRun(long id) implements VersionChange {}
 
-    /** Marks a run as being merged into another one, or as not being merged if that is 0. */
+    /** Marks a run as being compacted into another run, or clears the mark if {@code into} is 0. */
     record MergeInto(long id, long into) implements VersionChange {}
 
     /** Adds a table to a run. */
@@ -25,10 +25,10 @@ public sealed interface VersionChange {
     record RemoveTable(long run, long number) implements VersionChange {}
 
     /**
-     * Cuts off the front of a table: nothing before a place is read any more.
+     * Cuts off the front of a table: entries before {@code from} are no longer read.
      *
-     * @param cutEntries how many entries lie before that place
-     * @param cutReferences what these entries point to
+     * @param cutEntries the number of entries before {@code from}
+     * @param cutReferences the value references of those entries
      */
     record CutTable(
             long run,
@@ -43,12 +43,12 @@ public sealed interface VersionChange {
         }
     }
 
-    /** Adds a segment that tables point to. It leaves the version with the last such table. */
+    /** Adds a value segment. It is removed implicitly when no table points to it any more. */
     record AddSegment(long id, long fileBytes) implements VersionChange {}
 
-    /** Moves the beginning of the log forwards: everything before it is in tables. */
+    /** Advances the start of the log. Everything before the new start is in tables. */
     record MoveLog(LogAnchor anchor) implements VersionChange {}
 
-    /** Says that this is a copy of a store, which goes on by itself. */
+    /** Marks the store as an independent copy of another store; see {@link Version#branch()}. */
     record Branch(UUID id) implements VersionChange {}
 }

@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The layout of a whole version: the next number, and the changes that lead to the version from the
- * empty one. In the first record of a manifest, and in backups. Byte map: docs/format/manifest.md.
+ * Encodes and decodes a complete version: the next number, followed by the changes that build the
+ * version from the empty one. Used in the first record of a manifest and in backups. Format:
+ * docs/format/manifest.md.
  */
 public final class VersionFormat {
 
     private VersionFormat() {}
 
-    /** Returns the bytes of a version. */
+    /** Returns the encoded version. */
     public static byte[] toBytes(Version version) {
         EditOutput out = new EditOutput();
         write(version, out);
@@ -48,11 +49,11 @@ public final class VersionFormat {
     }
 
     /**
-     * Reads the bytes of a version, which may be anything.
+     * Decodes a version from untrusted bytes.
      *
-     * @param file that they are from, for the message
-     * @param offset where they begin there
-     * @throws LogKVException.Corruption if they are not a version
+     * @param file the file that the bytes are from, for error messages
+     * @param offset the offset of the bytes in that file
+     * @throws LogKVException.Corruption if they are not a valid version
      */
     public static Version read(byte[] bytes, String file, long offset) {
         try {
@@ -63,9 +64,9 @@ public final class VersionFormat {
     }
 
     /**
-     * Reads a version up to the end.
+     * Decodes a version that extends to the end of the input.
      *
-     * @throws IllegalStateException if its changes do not fit together
+     * @throws IllegalStateException if its changes are inconsistent
      */
     static Version read(EditInput in) throws EditInput.Malformed {
         long nextNumber = in.number();
