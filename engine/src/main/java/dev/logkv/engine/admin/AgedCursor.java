@@ -5,22 +5,24 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 
 /**
- * The entries of a table or of the log, with ages in the place of sequence numbers: they tell the
- * newer of two entries from the older in every case. An entry that was written with sequence 0 is
- * older than all that have a number; of two such on one key, the one in the table with the greater
- * number is newer, because a table gets its number when it is written, and 0 is written only where
- * nothing older lies below.
+ * A cursor for repair that replaces sequence numbers with ages, which also order entries whose
+ * sequence numbers were zeroed. A greater age is newer. An entry with sequence number 0 is older
+ * than all others. Between two such entries for one key, the one in the higher-numbered table is
+ * newer: a table is numbered when it is written, and 0 is written only if no older version exists
+ * below.
  */
 final class AgedCursor implements EntryCursor {
 
-    /** Above the number of every table. */
+    /** Greater than every table number. */
     private static final long AGE_OF_SEQUENCE_0 = 1L << 62;
 
     private final EntryCursor source;
     private final long number;
 
     /**
-     * @param number of the table; 0 for the log, in which all operations have sequence numbers
+     * Wraps a cursor.
+     *
+     * @param number the table's number; 0 for the log, whose operations all have sequence numbers
      */
     AgedCursor(EntryCursor source, long number) {
         this.source = source;
@@ -43,17 +45,17 @@ final class AgedCursor implements EntryCursor {
         return sequence == 0 ? number : age(sequence);
     }
 
-    /** Returns the age of an operation with a sequence number. */
+    /** Converts a non-zero sequence number to an age. */
     private static long age(long sequence) {
         return AGE_OF_SEQUENCE_0 + sequence;
     }
 
-    /** Returns whether an age is that of an operation that was written with sequence 0. */
+    /** Returns whether an age belongs to an entry that was written with sequence number 0. */
     static boolean isSettled(long age) {
         return age < AGE_OF_SEQUENCE_0;
     }
 
-    /** Returns a range deletion with its age. */
+    /** Returns a range deletion with its sequence number replaced by its age. */
     static RangeDeletion aged(RangeDeletion deletion) {
         return new RangeDeletion(deletion.from(), deletion.to(), age(deletion.sequence()));
     }

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The names of buckets for reports, from whatever is readable of a catalog. Ids are never reused,
- * so operations may be added in any order.
+ * Resolves bucket ids to names for verify and repair reports, using the readable parts of the
+ * catalog. Ids are never reused, so operations may be added in any order.
  */
 final class BucketLabels {
 
@@ -28,10 +28,12 @@ final class BucketLabels {
 
     private final NavigableMap<Integer, Named> byId = new TreeMap<>();
 
-    /** The newest operation on each catalog key. An entry that is older was dropped. */
+    /**
+     * The newest sequence number of each catalog key. An older entry belongs to a dropped bucket.
+     */
     private final Map<BucketKey, Long> newest = new HashMap<>();
 
-    /** Adds the part of the catalog that a table has, up to the first corruption. */
+    /** Adds a table's catalog entries, up to the first corruption. */
     void add(Table table) {
         if (table.properties().first().bucket() != CatalogLayout.CATALOG_ID) {
             return;
@@ -47,7 +49,7 @@ final class BucketLabels {
         }
     }
 
-    /** Adds an operation if it is on the catalog. */
+    /** Adds an operation if it belongs to the catalog. */
     void add(Operation operation, long sequence) {
         if (operation.bucket() != CatalogLayout.CATALOG_ID) {
             return;

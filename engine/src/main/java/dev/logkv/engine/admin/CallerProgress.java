@@ -7,15 +7,16 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a listener how far work has come on the thread that waits for the work. That thread may be
- * initializing the class whose code the listener is, and then no other one could call it.
+ * Runs work on an engine thread, and delivers its progress to a listener on the waiting caller's
+ * thread. The caller may be initializing the listener's class, in which case any other thread would
+ * deadlock calling it.
  *
- * <p>What the listener throws ends the work at its next step, and comes back to the caller. Work
- * that is done by then counts.
+ * <p>An exception from the listener aborts the work at its next progress report, and is rethrown to
+ * the caller. If the work completes first, its result is returned.
  */
 public final class CallerProgress implements ProgressListener {
 
-    /** How often the listener is told, in milliseconds: often enough for a progress bar. */
+    /** The reporting interval in milliseconds, short enough for a progress bar. */
     private static final long TELL_MILLIS = 50;
 
     private record Place(long bytesDone, long bytesTotal) {}
@@ -25,14 +26,14 @@ public final class CallerProgress implements ProgressListener {
     private volatile @Nullable Place reached;
     private volatile @Nullable Throwable thrown;
 
-    /** Only for the caller's thread. */
+    /** Accessed only by the caller's thread. */
     private @Nullable Place told;
 
     public CallerProgress(ProgressListener listener) {
         this.listener = listener;
     }
 
-    /** Has work done on a thread of the engine, and returns or throws what comes of it. */
+    /** Runs work on an engine thread, and returns its result or throws its exception. */
     public <T> T await(Scheduler scheduler, String name, Callable<T> work) throws Exception {
         FutureTask<T> task = new FutureTask<>(work);
         Scheduler.Errand errand = scheduler.detach(name, task);
@@ -42,7 +43,7 @@ public final class CallerProgress implements ProgressListener {
         return switch (task.state()) {
             case SUCCESS -> {
                 tell();
-                yield task.resultNow(); // it is done, whatever the listener has thrown meanwhile
+                yield task.resultNow(); // the work is complete, even if the listener has thrown
             }
             case FAILED -> {
                 check();
@@ -74,13 +75,14 @@ public final class CallerProgress implements ProgressListener {
         }
     }
 
-    /** Throws what the listener has thrown. */
+    /** Rethrows the listener's exception, if any. */
     private void check() {
         switch (thrown) {
             case null -> {}
             case Error e -> throw e;
             case RuntimeException e -> throw e;
-            case Throwable t -> throw new IllegalStateException(t); // thrown against its signature
+            case Throwable t ->
+                    throw new IllegalStateException(t); // an undeclared checked exception
         }
     }
 

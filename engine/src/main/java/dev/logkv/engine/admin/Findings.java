@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects what a verification reads and finds, and tells how far it has come. */
+/** Collects the problems, notes and counts of a verification, and reports its progress. */
 final class Findings {
 
     private final ProgressListener listener;
@@ -22,7 +22,10 @@ final class Findings {
     private long files;
     private long operations;
 
-    /** Where something is damaged, and how: told once, however many operations need it. */
+    /**
+     * The identity of a problem, which is reported once regardless of how many operations it
+     * affects.
+     */
     private record Place(String file, long offset, String problem) {}
 
     Findings(ProgressListener listener) {
@@ -33,17 +36,17 @@ final class Findings {
         return buckets;
     }
 
-    /** Says how much there is to read. */
+    /** Adds to the total number of bytes to read. */
     void expect(long bytes) {
         bytesTotal += bytes;
     }
 
-    /** Says how much of the file in hand was read. */
+    /** Reports progress within the current file. */
     void reading(long bytes) {
         listener.progress(bytesDone + bytes, bytesTotal);
     }
 
-    /** Says that files were read to their end. */
+    /** Counts files as completely read. */
     void read(long count, long bytes) {
         files += count;
         bytesDone += bytes;
@@ -62,7 +65,7 @@ final class Findings {
         problem(Loss.anywhere(file, offset, problem, Loss.UNKNOWN));
     }
 
-    /** Takes a problem with what cannot be read for it. */
+    /** Records a problem together with the data that it makes unreadable. */
     void problem(Loss loss) {
         problems.merge(new Place(loss.file(), loss.offset(), loss.problem()), loss, Loss::and);
     }
@@ -71,12 +74,12 @@ final class Findings {
         notes.add(new Verification.Note(file, text));
     }
 
-    /** Returns whether anything was found in a file. */
+    /** Returns whether a problem was found in a file. */
     boolean isDamaged(String file) {
         return isDamaged(file, 0, Long.MAX_VALUE);
     }
 
-    /** Returns whether anything was found in a part of a file. */
+    /** Returns whether a problem was found in a range of a file. */
     boolean isDamaged(String file, long from, long to) {
         return problems.keySet().stream()
                 .anyMatch(

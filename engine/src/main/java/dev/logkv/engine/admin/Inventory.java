@@ -27,13 +27,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which files of a damaged store belong to it, as far as can be known. The manifest says it. If it
- * is damaged, its whole records say it of most tables, and the others are taken as they are found.
+ * The files that a repair reads from a corrupt store. An intact manifest lists them. If the
+ * manifest is corrupt, its intact records account for most tables, and any other tables in the
+ * directory are included as found.
  *
- * @param storeId the store
- * @param tables the tables to be read
- * @param anchor where the log begins, or null if that is not known
- * @param isAsFound whether tables are among them that no manifest lists
+ * @param storeId the store id
+ * @param tables the tables to read
+ * @param anchor the start of the log, or null if unknown
+ * @param isAsFound whether tables that no manifest lists are included
  */
 record Inventory(
         UUID storeId, List<FoundTable> tables, @Nullable LogAnchor anchor, boolean isAsFound) {
@@ -41,17 +42,17 @@ record Inventory(
     private static final int HEADER_BYTES_MAX = 256;
 
     /**
-     * A table that is there.
+     * A table that exists in the directory.
      *
-     * @param known what the manifest says of it, or null
-     * @param from where it begins, or null for all of it
+     * @param known its properties according to the manifest, or null
+     * @param from its first live key if compaction has consumed a prefix, otherwise null
      */
     record FoundTable(long number, @Nullable TableProperties known, @Nullable BucketKey from) {}
 
     /**
      * Takes the inventory of a directory.
      *
-     * @throws LogKVException.Corruption if nothing tells which store it is
+     * @throws LogKVException.Corruption if no file reveals the store id
      * @throws LogKVException.UnsupportedFormat if a newer release wrote the manifest
      */
     static Inventory of(Directory directory, StoreFiles files, RepairReport report)
@@ -112,7 +113,10 @@ record Inventory(
         }
     }
 
-    /** Tells of files that the manifest lists and that are not there. */
+    /**
+     * Reports missing tables as losses, and returns whether any file that the manifest lists is
+     * missing.
+     */
     private static boolean missing(ManifestSalvage known, StoreFiles files, RepairReport report) {
         LogAnchor anchor = known.anchor();
         boolean any =
@@ -138,12 +142,12 @@ record Inventory(
         return any;
     }
 
-    /** Returns whether there are tables that nothing is known of. */
+    /** Returns whether the directory has tables that the manifest does not list. */
     private static boolean hasMore(ManifestSalvage known, StoreFiles files) {
         return files.tables().stream().anyMatch(number -> known.table(number) == null);
     }
 
-    /** Returns the store that most files belong to, by their headers. */
+    /** Returns the store id that occurs in the most file headers. */
     private static UUID mostFrequentId(Directory directory, StoreFiles files) throws IOException {
         List<String> names = new ArrayList<>();
         files.manifests().forEach(number -> names.add(ManifestFiles.name(number)));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the log for a verification. */
+/** The part of a verification that checks the log. */
 final class LogCheck {
 
     private final StoredLog log;
@@ -27,7 +27,10 @@ final class LogCheck {
         this.findings = findings;
     }
 
-    /** Judges the log as an open would; where that refuses, tells of all else that is damaged. */
+    /**
+     * Checks the log as recovery would. If recovery would reject it, also reports all other
+     * corruption.
+     */
     void from(UUID storeId, LogAnchor anchor) throws IOException {
         Count count = new Count();
         try {
@@ -42,9 +45,9 @@ final class LogCheck {
     }
 
     /**
-     * Checks the segments without knowing where the log begins.
+     * Checks the segments when the start of the log is unknown.
      *
-     * @param storeId the store that they should belong to, or null if nothing tells
+     * @param storeId the expected store id, or null if unknown
      */
     void each(@Nullable UUID storeId) throws IOException {
         UUID id = storeId == null ? log.storeId() : storeId;
@@ -52,9 +55,10 @@ final class LogCheck {
     }
 
     /**
-     * Tells of all damage.
+     * Scans the log and reports all corruption.
      *
-     * @param refusal why an open would refuse the log, or null if that was not asked
+     * @param refusal the error with which recovery would reject the log, or null if that was not
+     *     checked
      */
     private Count salvage(
             UUID storeId, @Nullable LogAnchor anchor, LogKVException.@Nullable Corruption refusal)
@@ -85,7 +89,7 @@ final class LogCheck {
         return count;
     }
 
-    /** Returns where the next loss begins if that is in the same file. */
+    /** Returns the offset of the next loss in the same file, or {@code Long.MAX_VALUE}. */
     private static long end(List<Loss> losses, int index) {
         boolean isLast = index + 1 == losses.size();
         return isLast || !losses.get(index + 1).file().equals(losses.get(index).file())
@@ -117,7 +121,7 @@ final class LogCheck {
         findings.read(log.names().size(), log.bytes());
     }
 
-    /** Counts operations, collects the names of buckets, and tells how far the reading has come. */
+    /** Counts operations, collects bucket names, and reports progress. */
     private final class Count implements LogSink {
 
         private final Operation operation = new Operation();

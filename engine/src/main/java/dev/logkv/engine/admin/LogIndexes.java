@@ -9,7 +9,10 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Brings the operations of a log into the order of their keys. Closing frees the memory. */
+/**
+ * Replays a log into memtables, so that a repair can read it in key order. Closing frees the
+ * memory.
+ */
 final class LogIndexes implements LogSink, AutoCloseable {
 
     private final List<Memtable> memtables = new ArrayList<>();

@@ -9,7 +9,10 @@ import dev.logkv.engine.table.TableFiles;
 import java.io.IOException;
 import java.util.List;
 
-/** Tells how far a repair has come: every file is read twice, to examine it and to take from it. */
+/**
+ * Reports the progress of a repair. Every file counts twice: it is read once to examine it and once
+ * to copy its entries.
+ */
 final class RepairProgress {
 
     private final ProgressListener listener;

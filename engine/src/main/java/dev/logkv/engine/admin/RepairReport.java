@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a repair loses, doubts and has to say. */
+/**
+ * Collects the losses, doubts and notes of a repair. A doubt is a reason why the result may contain
+ * stale or wrong values.
+ */
 public final class RepairReport {
 
     private final List<Loss> losses = new ArrayList<>();
@@ -39,16 +42,16 @@ public final class RepairReport {
         operations = count;
     }
 
-    /** Returns what was lost, with the keys as they are compared. */
+    /** Returns the losses, with their key ranges in comparable form. */
     public List<Loss> losses() {
         return List.copyOf(losses);
     }
 
     /**
-     * Returns it for users.
+     * Converts the report to its public form.
      *
-     * @param store where the repaired store is
-     * @param original where the damaged files are
+     * @param store the directory of the repaired store
+     * @param original the directory of the corrupt files
      */
     public Repair toRepair(Path store, Path original) {
         return new Repair(

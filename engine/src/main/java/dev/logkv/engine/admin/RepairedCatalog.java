@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The buckets of a store that is repaired, in memory. Names keep their ids. What is in a bucket
- * whose name was lost gets a name again; and no id is given out that was in use, or the next bucket
- * would begin with what an old one left behind.
+ * Rebuilds the bucket catalog in memory during a repair. Surviving names keep their ids, and a
+ * non-empty bucket whose name was lost gets a generated one. The next id is set above every id
+ * seen; otherwise a new bucket could inherit an old one's data.
  */
 final class RepairedCatalog {
 
@@ -31,7 +31,7 @@ final class RepairedCatalog {
     private final Set<Integer> filled = new TreeSet<>();
     private int idMax = CatalogLayout.DEFAULT_ID;
 
-    /** Takes an entry of the catalog, unless it is none that a store writes. */
+    /** Adds a catalog entry, unless it is malformed. */
     void add(Operation operation) {
         BucketKey key = BucketKey.of(operation);
         byte[] value =
@@ -44,19 +44,19 @@ final class RepairedCatalog {
                 .ifPresent(entry -> ids.put(key, entry.id()));
     }
 
-    /** An operation on a bucket was met, whatever became of it. */
+    /** Records that a bucket id is in use, whether or not its operation is kept. */
     void seen(int bucket) {
         idMax = Math.max(idMax, bucket);
     }
 
-    /** Something is in a bucket. */
+    /** Records that a bucket has live entries. */
     void filled(int bucket) {
         if (bucket >= CatalogLayout.FIRST_ID) {
             filled.add(bucket);
         }
     }
 
-    /** Adds what is missing. */
+    /** Names the buckets whose names were lost, and corrects the next id. */
     void complete(RepairReport report) {
         named.forEach(this::seen);
         for (int id : filled) {

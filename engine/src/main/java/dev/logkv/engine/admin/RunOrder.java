@@ -19,8 +19,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what lets a get stop at the first run that knows its key: every operation in a run is
- * newer than all on its key in the runs after it, range deletions included.
+ * Verifies the invariant that lets a point read stop at the first sorted run that contains its key.
+ * Every operation in a run must be newer than all operations on that key in later runs, including
+ * range deletions.
  */
 final class RunOrder {
 
@@ -32,7 +33,9 @@ final class RunOrder {
     private final Findings findings;
 
     /**
-     * @param tables gives the open table of a number
+     * Creates the check.
+     *
+     * @param tables returns the open table for a table number
      */
     RunOrder(Version version, LongFunction<Table> tables, Findings findings) {
         this.findings = findings;
@@ -94,8 +97,9 @@ final class RunOrder {
     }
 
     /**
-     * All tables of a run, one after the other. In the place of sequence numbers it tells the place
-     * of its run, so that the operations on one key come from the newest run to the oldest.
+     * A cursor over the concatenated tables of a run. It returns the run's negated index as the
+     * sequence number, so that merging orders the operations on a key from the newest run to the
+     * oldest.
      */
     private static final class RunReader implements EntryCursor {
 

@@ -22,15 +22,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies and repairs stores that nobody has open, for the public interface. The work is done on
- * threads of the engine.
+ * The entry point for offline verification and repair. It locks the store's directory, so the store
+ * must not be open for writing. File I/O runs on engine threads while the caller waits.
  */
 public final class StoreAdmin {
 
-    /** Suffix of the directory that a repair in place moves the damaged store to. */
+    /** The suffix of the directory to which an in-place repair moves the corrupt store. */
     private static final String DAMAGED = ".damaged";
 
-    /** Suffix of the directory where a repair in place builds the new store. */
+    /** The suffix of the directory in which an in-place repair builds the new store. */
     private static final String REPAIRING = ".repairing";
 
     private final FileSystem fileSystem;
@@ -39,9 +39,11 @@ public final class StoreAdmin {
     private final RandomGenerator random;
 
     /**
-     * @param scheduler gives the threads that touch files
-     * @param clock tells when the log of a new store begins
-     * @param random for the ids of new stores, and the seeds of their hashes
+     * Creates an instance on any file system.
+     *
+     * @param scheduler provides the threads for file I/O
+     * @param clock provides the creation time of a new store's log
+     * @param random generates the ids and hash seeds of new stores
      */
     public StoreAdmin(
             FileSystem fileSystem,
@@ -54,7 +56,7 @@ public final class StoreAdmin {
         this.scheduler = scheduler;
     }
 
-    /** Works on the real file system. */
+    /** Returns an instance on the real file system. */
     public static StoreAdmin real() {
         return new StoreAdmin(
                 new DiskFileSystem(),
@@ -84,7 +86,10 @@ public final class StoreAdmin {
                 told -> repairTo(path, target, told).toRepair(target, path));
     }
 
-    /** For tests: repairs as above, and reports losses whose keys can be compared. */
+    /**
+     * For tests: like {@link #repair(Path, Path, ProgressListener)}, but the losses have comparable
+     * keys.
+     */
     public RepairReport repairReport(Path path, Path target) {
         return call("repair", path, ProgressListener.NONE, told -> repairTo(path, target, told));
     }
@@ -120,8 +125,9 @@ public final class StoreAdmin {
     }
 
     /**
-     * The new store is complete and durable aside before anything is renamed. Between the two
-     * renames nothing has the store's name; whoever repairs again begins by undoing the first.
+     * Builds the new store in a sibling directory, and swaps the two once it is durable. Between
+     * the two renames the store's path does not exist; after a crash there, the next repair first
+     * undoes the first rename.
      */
     private Repair repairReplacing(Path path, ProgressListener listener) throws IOException {
         Path original = sibling(path, DAMAGED);
@@ -136,8 +142,7 @@ public final class StoreAdmin {
         try (Directory source = openExisting(path)) {
             StoreFiles files = lock(source);
             clearUnfinished(made);
-            // Where the locks have to be released, a process that opens the store makes the rename
-            // fail.
+            // If the locks must be released, the rename fails when another process opens the store.
             boolean mustUnlock = !fileSystem.renamesLockedDirectory(path);
             if (mustUnlock) {
                 unlock(source);
@@ -161,12 +166,11 @@ public final class StoreAdmin {
     }
 
     /**
-     * Finds out before the work whether the directory can be renamed when it is done: a mount point
-     * cannot, nor what comes from a lower layer of a container. Nothing but an attempt tells. While
-     * it has the other name there is a directory for the new store, so a crash is seen as one of a
-     * repair.
+     * Checks up front that the directory can be renamed. A mount point cannot, nor can a directory
+     * from a lower layer of a container, and only an attempt shows it. The directory for the new
+     * store is created first, so that a crash during the attempt looks like an interrupted repair.
      *
-     * @throws LogKVException.Io if it cannot; everything is as it was
+     * @throws LogKVException.Io if it cannot be renamed; nothing has been changed
      */
     private void checkRenames(Directory source, Path path, Path original, Path made)
             throws IOException {
@@ -188,10 +192,11 @@ public final class StoreAdmin {
     }
 
     /**
-     * Checks that no repair in place has stopped between its renames. Then nothing has the store's
-     * name, but whoever opens it must not begin an empty one there, nor say that there is none.
+     * Checks that no in-place repair was interrupted between its two renames. The store's path does
+     * not exist in that state, but an open must neither create an empty store nor report that there
+     * is none.
      *
-     * @throws LogKVException.Io if one has
+     * @throws LogKVException.Io if a repair was interrupted
      */
     public static void checkNotInterrupted(FileSystem fileSystem, Path directory)
             throws IOException {
@@ -209,13 +214,13 @@ public final class StoreAdmin {
         }
     }
 
-    /** Deletes what an earlier repair in place has left that was interrupted. */
+    /** Deletes the files left by an interrupted in-place repair. */
     private void clearUnfinished(Path made) throws IOException {
         if (!fileSystem.isDirectory(made)) {
             return;
         }
         try (Directory directory = fileSystem.openDirectory(made)) {
-            checkOwn(directory); // before there is a lock file: it may not be ours to touch
+            checkOwn(directory); // before creating a lock file in a directory that may not be ours
             directory.lock();
             checkOwn(directory);
             for (String name : directory.list()) {
@@ -250,7 +255,8 @@ public final class StoreAdmin {
     private Directory openEmpty(Path path, @Nullable Directory like) throws IOException {
         Directory directory = fileSystem.openDirectory(path, like);
         try {
-            checkEmpty(directory); // before there is a lock file: it may not be ours to touch
+            checkEmpty(
+                    directory); // before creating a lock file in a directory that may not be ours
             directory.lock();
             checkEmpty(directory);
             return directory;
@@ -275,7 +281,7 @@ public final class StoreAdmin {
         return fileSystem.openDirectory(path);
     }
 
-    /** Locks the directory of a store; one that is none is not touched. */
+    /** Locks a store's directory. A directory that is not a store is left untouched. */
     private static StoreFiles lock(Directory directory) throws IOException {
         if (!FileNames.areForeign(directory)) {
             existingFiles(directory);

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The files of a directory by what their names say.
+ * The files in a store's directory, classified by name.
  *
- * @param manifests numbers of the manifests, ascending
- * @param tables numbers of the tables, ascending
- * @param segments numbers of the segments of the log, ascending
- * @param values numbers of the segments that values were moved into, ascending
- * @param unfinished names of files that a crash kept from being finished
- * @param holds names of the files of holds on the log
- * @param unknown names of files that are not a store's
+ * @param manifests the manifest numbers, ascending
+ * @param tables the table numbers, ascending
+ * @param segments the log segment numbers, ascending
+ * @param values the value segment numbers, ascending
+ * @param unfinished the names of temporary files left by a crash
+ * @param holds the names of hold files
+ * @param unknown the names of files that do not belong to a store
  */
 record StoreFiles(
         List<Long> manifests,
@@ -35,7 +35,7 @@ record StoreFiles(
 
     private static final String UNFINISHED = ".tmp";
 
-    /** Returns whether all of some segments are there, by their ids. */
+    /** Returns whether the segments with the given ids all exist. */
     boolean hasSegments(Set<Long> ids) {
         Set<Long> there = new HashSet<>(segments);
         values.forEach(number -> there.add(SegmentId.ofValues(number)));
@@ -54,7 +54,7 @@ record StoreFiles(
                         new ArrayList<>());
         for (String name : directory.list()) {
             if (LoadedFiles.isFile(name)) {
-                continue; // for those who read the log; the store itself does without
+                continue; // retained for log readers; the store does not need it
             }
             if (Holds.isFile(name)) {
                 files.holds.add(name);
@@ -68,7 +68,9 @@ record StoreFiles(
         return files;
     }
 
-    /** Returns whether the name is that of a store's file, and counts it among those if wanted. */
+    /**
+     * Returns whether a name is that of a store file, and records its number if {@code isCounted}.
+     */
     private boolean add(String name, boolean isCounted) {
         return add(ManifestFiles.number(name).orElse(-1), manifests, isCounted)
                 || add(TableFiles.number(name).orElse(-1), tables, isCounted)
@@ -83,7 +85,7 @@ record StoreFiles(
         return number >= 0;
     }
 
-    /** Returns whether there is no file of a store. */
+    /** Returns whether the directory has no store files. */
     boolean isEmpty() {
         return manifests.isEmpty() && tables.isEmpty() && segments.isEmpty() && values.isEmpty();
     }

@@ -51,24 +51,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a new store of all that is whole of a damaged one, which is not touched. Engine threads
- * only.
+ * Salvages the intact data of a corrupt store into a new store, without modifying the original.
+ * Engine threads only.
  *
- * <p>Tables and log are merged as a merge into the bottom would: the newest operation on each key
- * is kept, deletions are done and go, what expires is kept until the store finds it expired. The
- * result is one run at the bottom, with an empty log, and an id of its own. Its manifest is written
- * last: what a repair leaves that is interrupted is no store.
+ * <p>Tables and log are merged as in a compaction into the bottom level. The newest version of each
+ * key is kept, and tombstones are applied and dropped. Expired values are left for the new store to
+ * drop. The result is one sorted run at the bottom level, with an empty log and a new store id. The
+ * manifest is written last, so an interrupted repair does not leave a store.
  *
- * <p>Memory is that of opening the store: an index over the log, and the fences of the tables.
+ * <p>It needs as much memory as opening the store: memtables for the log, and the tables' fences.
  */
 final class StoreRepair {
 
-    /** The one snapshot: everything is visible to it. */
+    /** A single snapshot that sees everything. */
     private static final long[] EVERYTHING = {Long.MAX_VALUE};
 
     /**
-     * Where the log of the new store begins. The repaired data counts as operation 1, so a feed
-     * that starts before it is lost, and does not pass for complete.
+     * The start of the new store's log. The repaired data counts as operation 1, so a feed that
+     * starts before it is reported as lost instead of appearing complete.
      */
     private static final LogAnchor START = new LogAnchor(1, 2, 0, 0, 0, 0);
 
@@ -88,18 +88,20 @@ final class StoreRepair {
     private long sequenceMax;
     private long logSegmentMax;
 
-    /** A value that was missing in the last operation, and the number of that; or null. */
+    /** The missing value of the last operation, or null. The next field is that operation's age. */
     private @Nullable Loss missing;
 
     private long missingSequence;
 
-    /** Length of the table that tells how those of the new store are compressed. */
+    /** The size of the largest table so far, whose compression the new store uses. */
     private long largestBytes;
 
     /**
-     * @param target empty, and locked like the source
-     * @param storeId random; the id of the new store is made of this and the original's
-     * @param nowMillis when its log begins, in milliseconds since the epoch
+     * Prepares a repair.
+     *
+     * @param target an empty directory, locked like the source
+     * @param storeId a random id, combined with the original's to form the new store id
+     * @param nowMillis the creation time of the new log, in milliseconds since the epoch
      */
     StoreRepair(
             Directory source,
@@ -125,7 +127,7 @@ final class StoreRepair {
     }
 
     /**
-     * Repairs the store; durable when this returns.
+     * Repairs the store. The result is durable on return.
      *
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one of the files
      */
@@ -169,9 +171,9 @@ final class StoreRepair {
     }
 
     /**
-     * Returns where the log begins, or null if the manifest does not say it. An outdated one names
-     * a segment that was flushed since, of which the tables may have newer operations: the log has
-     * gaps between that and what tables point to.
+     * Returns the start of the log, or null if it is unknown. An outdated manifest names a segment
+     * that has since been flushed, so the tables may have newer operations than that segment. This
+     * shows as a gap between it and the segments that tables point into.
      */
     private @Nullable LogAnchor anchor(Inventory inventory) {
         LogAnchor anchor = inventory.anchor();
@@ -215,7 +217,7 @@ final class StoreRepair {
         }
     }
 
-    /** The largest table tells: a small one may have nothing that gets smaller. */
+    /** Uses the compression of the largest table; a small one may have nothing compressible. */
     private void compressAs(TableSalvage table) {
         if (table.fileBytes() > largestBytes) {
             largestBytes = table.fileBytes();
@@ -234,8 +236,8 @@ final class StoreRepair {
     }
 
     /**
-     * Reads the log. If an open would accept it, this takes what the open would take. Otherwise it
-     * takes all undamaged records, even those after damage.
+     * Reads the log. If recovery would accept it, this reads the same records as recovery.
+     * Otherwise it reads all intact records, even those after corruption.
      */
     private void readLog(StoredLog log, UUID storeId, @Nullable LogAnchor known, LogIndexes indexes)
             throws IOException {
@@ -248,7 +250,7 @@ final class StoreRepair {
                 }
                 return;
             } catch (LogKVException.Corruption damaged) {
-                indexes.close(); // and once more, after the damage
+                indexes.close(); // start over in salvage mode
             }
         }
         log.salvage(storeId, anchor, sequenceMax + 1, indexes, report::lost, report::lost);
@@ -272,7 +274,7 @@ final class StoreRepair {
         Manifest.create(target, settings.storeId(), settings.hashSeed(), version(tables)).close();
     }
 
-    /** Has the new store keep its log for the same repositories, within the same limits. */
+    /** Recreates the backup holds in the new store, with the same limits. */
     private void renewBackupHolds() throws IOException {
         Holds holds = new Holds(source);
         for (String name : holds.names()) {
@@ -308,7 +310,7 @@ final class StoreRepair {
         return new Version(START, 1, List.of(), List.of(), Version.TRUNK).apply(new Edit(changes));
     }
 
-    /** Reads up to the first entry after the catalog; returns whether there is one. */
+    /** Reads the catalog; returns whether the cursor is at an entry after it. */
     private boolean readCatalog(EntryCursor merged, RangeDeletions all) {
         Retention retention = retention(all);
         Twins twins = new Twins(retention);
@@ -329,9 +331,9 @@ final class StoreRepair {
     }
 
     /**
-     * Where files were taken as they are found, a table may have come from a flush or a merge that
-     * was not finished, and its values never to the device. The operation is in another file then,
-     * with its value.
+     * Writes the merged entries to new tables. If tables were included as found, one may be the
+     * output of an unfinished flush or compaction whose values never reached the disk. Another file
+     * then has the same operation with its value.
      */
     private List<TableMeta> writeTables(
             EntryCursor merged, boolean atEntry, RangeDeletions all, boolean isAsFound)
@@ -381,7 +383,7 @@ final class StoreRepair {
         }
     }
 
-    /** All values are written anew, to wherever they belong by their length. */
+    /** Rewrites all values, inline or into value segments according to their length. */
     private ValueOutput output(StoredValues values) {
         return new ValueOutput(tools(), 0, values::segment, _ -> true, ValueOutput.NO_SEGMENT);
     }
@@ -396,8 +398,8 @@ final class StoreRepair {
     }
 
     /**
-     * Returns whether the value of the newest operation on a key is missing, or that of a newer
-     * one. It is lost if the same operation does not come once more, from another file, with its
+     * Returns whether to skip an operation because its value, or that of a newer operation on its
+     * key, is missing. The value counts as lost unless another file has the same operation with its
      * value.
      */
     private boolean isMissing(Operation operation, long sequence, StoredValues values) {
@@ -423,7 +425,7 @@ final class StoreRepair {
         missing = null;
     }
 
-    /** Returns what is wrong with the value of an operation, or null if it is there. */
+    /** Returns the loss if an operation's separated value is unreadable, otherwise null. */
     private static @Nullable Loss missingValue(Operation operation, StoredValues values) {
         if (!operation.isSeparated()) {
             return null;
@@ -445,12 +447,14 @@ final class StoreRepair {
         }
     }
 
-    /** Nothing is older, and nothing expires: the clock may be wrong. */
+    /** Retention as for the bottom level, except that nothing expires: the clock may be wrong. */
     private static Retention retention(RangeDeletions all) {
         return new Retention(EVERYTHING, Long.MIN_VALUE, true, all);
     }
 
-    /** Tells one and the same operation from two: it may be in two tables, or in table and log. */
+    /**
+     * Detects duplicates of an operation, which may be in two tables, or in a table and the log.
+     */
     private static final class Twins {
 
         private final Retention retention;
@@ -468,7 +472,7 @@ final class StoreRepair {
             return isTwin;
         }
 
-        /** Has the next operation be no twin of the last one, which was left out. */
+        /** Forgets the last operation, which was skipped, so that its duplicate is accepted. */
         void forget() {
             last = -1;
         }

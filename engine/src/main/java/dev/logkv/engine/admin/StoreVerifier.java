@@ -22,12 +22,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every file of a store that nobody has open, and checks everything that readers rely on.
- * Goes on after damage, and changes nothing. Engine threads only.
+ * Verifies a closed store offline: reads every file and checks all invariants that readers rely on.
+ * It continues after corruption and modifies nothing. Engine threads only.
  *
- * <p>The manifest says what must be there: undamaged tables, as it lists them, in runs that are
- * each newer than the runs after them; and the log from its anchor on. If the manifest cannot be
- * read, each table and each segment is checked by itself.
+ * <p>The manifest defines what must exist: the listed tables, intact and in sorted runs ordered
+ * from newest to oldest, and the log from its recorded start. If the manifest is unreadable, each
+ * table and segment is checked on its own.
  */
 final class StoreVerifier {
 
@@ -38,7 +38,7 @@ final class StoreVerifier {
     StoreVerifier(Directory directory, StoreFiles files, ProgressListener listener) {
         this.files = files;
         this.findings = new Findings(listener);
-        // Tables are many, and checked by themselves.
+        // Log segments only: tables are numerous, and are checked separately.
         this.directory =
                 new SalvageDirectory(
                         directory,
@@ -48,6 +48,8 @@ final class StoreVerifier {
     }
 
     /**
+     * Runs the verification.
+     *
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one of the files
      */
     Verification run() throws IOException {
@@ -100,7 +102,7 @@ final class StoreVerifier {
         return manifest;
     }
 
-    /** Says what is no damage: leftovers of a crash, and what is not the store's. */
+    /** Adds notes on findings that are not corruption: leftovers of a crash, and foreign files. */
     private void notes(StoredManifest manifest) {
         if (manifest.torn() != null) {
             findings.note(
@@ -147,7 +149,7 @@ final class StoreVerifier {
         findings.note(name, reason + "; the next open deletes it");
     }
 
-    /** Says in words what an open would cut off. */
+    /** Describes the torn tail that recovery would truncate. */
     static String words(Event.TailCut cut) {
         return "it ends with an incomplete write, which the next open cuts off at offset %s: %s"
                 .formatted(cut.offset(), cut.reason());

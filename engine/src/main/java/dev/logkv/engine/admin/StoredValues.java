@@ -12,14 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments with values of a store that nobody has open, which may be damaged or missing. Opened
- * when they are first needed. Engine threads only; for one thread. Closing releases them.
+ * Resolves value pointers for verify and repair. It opens the referenced segments lazily and
+ * tolerates corrupt or missing ones. Closing releases them. Engine threads only; not thread-safe.
  */
 final class StoredValues implements AutoCloseable {
 
     private final Directory directory;
 
-    /** By their ids; those that cannot be opened have a problem in their place. */
+    /** Each segment, or the reason that it cannot be opened, by id. */
     private final Map<Long, Found> found = new HashMap<>();
 
     private record Found(@Nullable ValueSegment segment, String problem) {}
@@ -29,9 +29,9 @@ final class StoredValues implements AutoCloseable {
     }
 
     /**
-     * Returns a segment that can be opened.
+     * Returns a segment, opening it if necessary.
      *
-     * @throws LogKVException.Corruption otherwise
+     * @throws LogKVException.Corruption if it cannot be opened
      */
     ValueSegment segment(long id) {
         Found known = found.computeIfAbsent(id, this::open);

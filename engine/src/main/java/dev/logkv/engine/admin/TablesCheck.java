@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Reads tables for a verification. Closing releases them. */
+/**
+ * The part of a verification that checks tables and the values that they point to. Closing releases
+ * the files.
+ */
 final class TablesCheck implements AutoCloseable {
 
     private final Directory directory;
@@ -34,7 +37,7 @@ final class TablesCheck implements AutoCloseable {
     private final Map<Long, Table> open = new HashMap<>();
     private @Nullable UUID storeId;
 
-    /** How many operations of the table in hand have a value that cannot be read. */
+    /** The number of operations in the current table whose values are unreadable. */
     private long valuesDamaged;
 
     TablesCheck(Directory directory, Findings findings) {
@@ -44,7 +47,7 @@ final class TablesCheck implements AutoCloseable {
         this.values = new StoredValues(directory);
     }
 
-    /** Says how much there is to read of a version's tables. */
+    /** Adds the size of a version's tables and segments to the expected total. */
     void expect(Version version, List<Long> present) throws IOException {
         for (Run run : version.runs()) {
             for (TableMeta meta : run.tables()) {
@@ -58,7 +61,7 @@ final class TablesCheck implements AutoCloseable {
         }
     }
 
-    /** Checks the tables that a manifest lists, and how they lie to each other. */
+    /** Checks the tables and segments that a manifest lists, and the order of the sorted runs. */
     void listed(StoredManifest manifest, List<Long> present) throws IOException {
         storeId = manifest.storeId();
         boolean isWhole = true;
@@ -83,7 +86,7 @@ final class TablesCheck implements AutoCloseable {
         }
     }
 
-    /** The values that tables point to were checked with those. */
+    /** Checks a segment itself; the values that tables point to were checked with those tables. */
     private void listed(SegmentMeta meta, UUID id) {
         try {
             ValueSegment segment = values.segment(meta.id());
@@ -125,7 +128,7 @@ final class TablesCheck implements AutoCloseable {
         return !findings.isDamaged(name);
     }
 
-    /** Checks tables of which nothing is known but their numbers. */
+    /** Checks tables individually, without a manifest. */
     void each(List<Long> numbers) throws IOException {
         for (long number : numbers) {
             findings.expect(size(TableFiles.name(number)));
@@ -140,12 +143,15 @@ final class TablesCheck implements AutoCloseable {
         }
     }
 
-    /** Returns the store that the tables belong to, or null if nothing tells. */
+    /** Returns the store id of the tables, or null if unknown. */
     @Nullable UUID storeId() {
         return storeId;
     }
 
-    /** Returns how many entries lie before the place where a table is cut. */
+    /**
+     * Verifies a table, and returns the number of entries in the prefix that compaction has
+     * consumed.
+     */
     private long inspect(Table table, TableMeta meta) {
         valuesDamaged = 0;
         try {

@@ -1,6 +1,7 @@
 /**
- * Work on a store as a whole while nobody has it open: verification of every byte, and repair of
- * what is damaged into a new store.
+ * Offline verification and repair. {@link dev.logkv.engine.admin.StoreAdmin} is the entry point,
+ * and locks the store's directory. {@code StoreVerifier} checks every file, and {@code StoreRepair}
+ * salvages the intact data into a new store. Each runs on one engine thread.
  */
 @NullMarked
 package dev.logkv.engine.admin;

@@ -10,9 +10,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a store may be backed up into a repository, and to which {@link Series} and
- * {@link Timeline} the backup belongs. A store that can neither be recognized nor be seen beside
- * its original begins a series of its own. Engine threads only.
+ * Decides whether a store may be backed up into a repository, and which {@link Series} and {@link
+ * Timeline} the backup belongs to. A related store starts a new series if it matches no existing
+ * one and its original cannot be found. The rules are in docs/format/backup.md. Engine threads
+ * only.
  */
 final class Admission {
 
@@ -33,14 +34,14 @@ final class Admission {
     }
 
     /**
-     * An admitted store.
+     * The result of admitting a store.
      *
-     * @param lineage of its next backup
-     * @param previous the backup that this one continues, or null if it begins a timeline
+     * @param lineage the lineage of its next backup
+     * @param previous the backup that the next one continues, or null if it starts a timeline
      */
     record Admitted(Lineage lineage, @Nullable StoredBackup previous) {
 
-        /** Returns whether the store begins a series beside others. */
+        /** Returns whether the store starts a new series alongside existing ones. */
         boolean isNewCopy(Contents contents) {
             return !contents.backups().isEmpty()
                     && !lineage.isAdopting()
@@ -51,7 +52,8 @@ final class Admission {
     /**
      * Admits the store.
      *
-     * @throws IllegalArgumentException if it is another store, or a copy beside its original
+     * @throws IllegalArgumentException if it is an unrelated store, or a copy whose original still
+     *     exists
      */
     Admitted decide() throws IOException {
         checkRelated();
@@ -117,7 +119,7 @@ final class Admission {
                         before, other -> StoreIds.areRelated(other.storeId(), state.storeId()));
     }
 
-    /** Checkpoints that were never written to are states of their source, wherever they are. */
+    /** Unmodified checkpoints count as states of their source, regardless of their paths. */
     private boolean isNextCheckpoint(Series series) {
         StoredBackup last = series.newest();
         return series.location().host().equals(location.host())
@@ -127,7 +129,10 @@ final class Admission {
                 && StoreIds.haveSameSource(last.version().branch(), state.branch());
     }
 
-    /** One of a series of checkpoints becomes a store of its own with its first write. */
+    /**
+     * A checkpoint leaves a series of checkpoints with its first write, and counts as a separate
+     * store.
+     */
     private boolean hasLeft(Series series) {
         StoredBackup last = series.newest();
         return last.isOf(state)

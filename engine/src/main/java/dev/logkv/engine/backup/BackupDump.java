@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 
-/** Prints the file of a backup in words: the store, and each file that it needs. */
+/**
+ * Prints a {@code .backup} file in human-readable form: the store, and each file that the backup
+ * needs.
+ */
 public final class BackupDump {
 
     private BackupDump() {}
@@ -15,9 +18,9 @@ public final class BackupDump {
     /**
      * Prints a backup.
      *
-     * @throws dev.logkv.LogKVException.Corruption if it is damaged
+     * @throws dev.logkv.LogKVException.Corruption if the file is corrupt
      * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote it
-     * @throws IOException if the file cannot be read, or the output not be written
+     * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
         byte[] bytes = Contents.content(file);

@@ -20,13 +20,16 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** The layout of a backup's own file. Byte map: docs/format/backup.md. */
+/**
+ * Encodes and decodes {@code .backup} files, which hold the metadata of one backup. See
+ * docs/format/backup.md.
+ */
 final class BackupFormat {
 
-    /** Bytes of the header. On disk: never change. */
+    /** The size of the header. On disk: never change. */
     static final int HEADER_BYTES = 92;
 
-    /** Newest version that this release reads, and the one of new backups. */
+    /** The format version of new backups, and the newest that this release reads. */
     static final short VERSION = 2;
 
     // Flags of version 2. On disk: never renumber.
@@ -35,7 +38,7 @@ final class BackupFormat {
     private static final int EXACT_FORK = 4;
     private static final int FIXED_HOST = 8;
 
-    /** Bytes of the lineage without its texts. */
+    /** The size of the lineage, excluding its strings. */
     private static final int LINEAGE_BYTES = 44;
 
     private static final int HASH_SEED = 40;
@@ -47,14 +50,17 @@ final class BackupFormat {
     private static final int PARTS = 80;
     private static final int BODY_CHECKSUM = 84;
 
-    /** Bytes of a file's entry beside its name, and of a part's beside its file's entry. */
+    /**
+     * The size of a file entry, excluding its name. The part entry's size below excludes its file
+     * entry.
+     */
     private static final int FILE_ENTRY_BYTES = 14;
 
     private static final int PART_ENTRY_BYTES = 72;
 
     private BackupFormat() {}
 
-    /** Returns the bytes of a backup. One that was read in version 1 stays in that version. */
+    /** Encodes a backup. A backup that was read in format version 1 stays in that version. */
     static byte[] toBytes(StoredBackup backup) {
         byte[] version = VersionFormat.toBytes(backup.version());
         boolean hasLineage = backup.lineage().location().isKnown();
@@ -145,9 +151,9 @@ final class BackupFormat {
     }
 
     /**
-     * Reads a backup's file, which may have any bytes.
+     * Decodes and validates a backup file.
      *
-     * @throws LogKVException.Corruption if it is damaged
+     * @throws LogKVException.Corruption if it is corrupt
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     static StoredBackup read(byte[] bytes, long number) {
@@ -242,7 +248,7 @@ final class BackupFormat {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Checks that the log goes on after the tables, without a gap. */
+    /** Checks that the log continues from the tables without a gap. */
     private static void checkLog(Version version, List<StoredPart> parts) {
         boolean isWhole = parts.stream().anyMatch(part -> part.begin().equals(version.log()));
         for (int i = 1; i < parts.size(); i++) {

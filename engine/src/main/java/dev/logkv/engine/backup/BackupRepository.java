@@ -25,14 +25,18 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * A directory with backups, for the public interface. The work is done on threads of the engine.
+ * The implementation of {@link Backup}: the operations on one backup repository, which is a
+ * directory. File I/O runs on engine threads while the caller waits.
  */
 public final class BackupRepository {
 
-    /** In the place of a line of history: the one that a moment belongs to. */
+    /**
+     * A timeline number that means none was chosen: use the timeline that contains the restore
+     * point.
+     */
     public static final int ANY_LINE = 0;
 
-    /** How long a store that is followed is left alone after each look, in nanoseconds. */
+    /** The pause between two polls of a followed store, in nanoseconds. */
     private static final long ROUND_NANOS = 1_000_000_000;
 
     private static final String FOLLOW = "follow a store in";
@@ -44,10 +48,12 @@ public final class BackupRepository {
     private final Places places;
 
     /**
-     * @param scheduler gives the threads that touch files
-     * @param clock tells when a backup is made
-     * @param random for the branches of restored stores
-     * @param path of the directory
+     * Creates a handle on a repository.
+     *
+     * @param scheduler provides the threads for file I/O
+     * @param clock timestamps the backups
+     * @param random generates the branch ids of restored stores
+     * @param path the repository's directory
      */
     public BackupRepository(
             FileSystem fileSystem,
@@ -67,7 +73,7 @@ public final class BackupRepository {
         this.places = places;
     }
 
-    /** Works on the real file system. */
+    /** Returns a repository on the real file system. */
     public static BackupRepository real(Path path) {
         return new BackupRepository(
                 new DiskFileSystem(),
@@ -145,7 +151,10 @@ public final class BackupRepository {
             Path store, List<String> warnings, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
-        try (Directory directory = places.openLocked()) { // first: no other backup is newer then
+        try (Directory directory =
+                places
+                        .openLocked()) { // lock first, so that no other backup can be newer than
+                                         // this one
             return create(store, directory, began, warnings, listener);
         }
     }
@@ -177,7 +186,7 @@ public final class BackupRepository {
         try {
             hold.release(made, nowMillis);
         } catch (IOException e) {
-            // the backup is made; a store that may only be read keeps its log a little longer
+            // the backup succeeded; a store that is not writable just retains its log longer
         }
     }
 
@@ -205,8 +214,8 @@ public final class BackupRepository {
                             return verified;
                         }
                     }
-                    // All that was read has been pruned meanwhile. Only this second pass defers
-                    // pruning, or a regular verification could keep it from ever happening.
+                    // Every backup that was read has since been pruned. Only this second pass
+                    // blocks pruning; otherwise regular verification could block it forever.
                     try (Directory directory = places.openShared()) {
                         return RepositoryCheck.run(directory, told);
                     }
@@ -279,7 +288,10 @@ public final class BackupRepository {
         }
     }
 
-    /** A restored store that goes on being backed up must not have a gap where it was restored. */
+    /**
+     * Gives the restored store a hold on its log, so that later backups have no gap after the
+     * restore.
+     */
     private void holdAgain(Path target, RestorePlan plan) throws IOException {
         if (plan.backup().heldBytes() > 0) {
             places.hold(target).begin(plan.backup().heldBytes(), clock.millis());
@@ -303,7 +315,7 @@ public final class BackupRepository {
         }
     }
 
-    /** Logs warnings and forgets them. On the caller's thread, because a logger is user code. */
+    /** Logs and clears the warnings. Runs on the caller's thread, because a logger is user code. */
     private static void log(List<String> warnings) {
         warnings.forEach(
                 warning -> System.getLogger("dev.logkv").log(System.Logger.Level.WARNING, warning));

@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Writes one backup: first what the repository does not have yet, then the file that makes a backup
- * of it. Whatever happens before that leaves all earlier backups as they are. Engine threads only,
- * with the repository locked.
+ * Writes one incremental backup. It first copies the files that the repository lacks, and then
+ * commits by writing the {@code .backup} file. A failure before the commit leaves earlier backups
+ * unaffected. Engine threads only, with the repository locked.
  */
 final class BackupWriter {
 
@@ -45,14 +45,16 @@ final class BackupWriter {
     private final FileCopier copier;
 
     /**
-     * A backup that was written.
+     * The result of a backup.
      *
-     * @param newBytes how many bytes were added to the repository, or rewritten
-     * @param warnings for the caller's thread to log
+     * @param newBytes the bytes added to the repository or rewritten
+     * @param warnings messages for the caller's thread to log
      */
     record Written(StoredBackup backup, long newBytes, List<String> warnings) {
 
-        /** New bytes include those of log segments that were copied and then left out. */
+        /**
+         * Clamped to 0, because new bytes include log segments that were copied and then omitted.
+         */
         long sharedBytes() {
             return Math.max(0, backup.namedBytes() - newBytes);
         }
@@ -68,12 +70,12 @@ final class BackupWriter {
     }
 
     /**
-     * Backs up the present state of a store. What a failed attempt has copied stays for the next,
-     * but not on a full disk: others need the space, perhaps the store itself.
+     * Backs up the current state of a store. Files copied by a failed attempt are kept for the next
+     * one, unless the disk is full: the store or other programs may need the space.
      *
      * @param isExtra see {@link StoredBackup#isExtra}
-     * @param verified called once the state is open; returns the files that were {@linkplain
-     *     SharedFiles compared} for this backup already
+     * @param verified called once the state is open; returns the files that were already
+     *     {@linkplain SharedFiles compared} for this backup
      * @throws IllegalArgumentException if the store is not {@linkplain Admission admitted}
      */
     static Written backUp(
@@ -132,7 +134,7 @@ final class BackupWriter {
         }
     }
 
-    /** Returns about how many bytes of a store a backup looks at. */
+    /** Returns the approximate number of bytes that a backup reads from the store. */
     private static long bytes(StoredState state) {
         long bytes = 0;
         for (Run run : state.version().runs()) {
@@ -182,8 +184,9 @@ final class BackupWriter {
     }
 
     /**
-     * Takes a segment that is there for the moments between two backups only. Its end may be lost
-     * with the power, if nobody has held it, and the store does without it.
+     * Copies a flushed segment, which is needed only for points in time between two backups.
+     * Corruption in it just leaves a gap: the store does not need the segment, and a power failure
+     * may lose its tail if no hold covered it.
      */
     private void join(
             LogPart part, List<StoredPart> parts, Consumer<LogKVException.Corruption> gaps)
@@ -204,8 +207,8 @@ final class BackupWriter {
     }
 
     /**
-     * Returns the segments that join this backup to earlier ones. The others are in tables, and
-     * would be of no use.
+     * Returns the flushed segments that connect this backup to earlier ones. The others are
+     * redundant with the tables.
      */
     private List<LogPart> joining(List<LogPart> kept) {
         int first = 0;
@@ -232,9 +235,9 @@ final class BackupWriter {
                         && begin.previousChecksum() == part.lastChecksum());
     }
 
-    /** Makes a backup durable, in place of an earlier one with its number. */
+    /** Writes a backup file durably, replacing any earlier one with the same number. */
     static void write(Directory repository, StoredBackup backup) throws IOException {
-        repository.sync(); // the names of all files that it needs
+        repository.sync(); // makes the directory entries of its files durable
         String unfinished = RepositoryFiles.unfinishedName(backup.name());
         try (StoreFile file = repository.create(unfinished)) {
             file.write(0, MemorySegment.ofArray(BackupFormat.toBytes(backup)));

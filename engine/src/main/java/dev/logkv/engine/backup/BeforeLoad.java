@@ -12,21 +12,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps the moments between the last backup and a bulk load. The log does not lead over the load,
- * so the next backup has none of them; but whoever regrets a load wants to go back there. They get
- * a backup of their own: the last one, with the log up to the load. Engine threads only, with the
- * repository locked.
+ * Writes an extra backup that keeps the points in time between the last backup and a bulk load
+ * restorable. The log cannot be replayed across a load, so the next backup does not cover them, yet
+ * they are what a user needs to undo the load. The extra backup has the tables of the last one, and
+ * the log up to the load. Engine threads only, with the repository locked.
  */
 final class BeforeLoad {
 
     private BeforeLoad() {}
 
     /**
-     * Makes that backup if there was a load since the last one, and the store has kept its log.
+     * Writes the extra backup if there was a load since the last backup and the store has retained
+     * its log.
      *
-     * @param state of which a backup is to be made next
-     * @param gaps takes corruption that prevents this backup
-     * @return what is in the repository now
+     * @param state the state that is about to be backed up
+     * @param gaps receives corruption that prevents the extra backup
+     * @return the updated contents of the repository
      */
     static Contents add(
             FileSystem fileSystem,
@@ -54,7 +55,7 @@ final class BeforeLoad {
         } catch (LogKVException.Corruption cause) {
             gaps.accept(cause);
         } catch (LogGap | LogTail.SegmentGone missed) {
-            // what the store has now is whole without these moments
+            // the backup of the current state is complete without this part of the log
         }
         return Contents.of(repository);
     }

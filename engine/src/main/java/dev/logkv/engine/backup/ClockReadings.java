@@ -17,37 +17,47 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clocks showed along one timeline, and which state that makes of a wanted time.
+ * Maps a wall-clock time to a state of one timeline for point-in-time recovery, allowing for wrong
+ * clocks.
  *
- * <p>Batches, segments and backups each carry a reading of a clock. Two readings that are out of
- * order do not tell which of them is wrong, so neither is trusted. The wanted time has a state only
- * if no batch lies between the last trusted reading up to that time and the first one after it.
+ * <p>Batches, segments and backups each carry a clock reading. If two readings are out of order,
+ * either could be wrong, so neither is trusted. The target time maps to a state only if there is no
+ * batch between the last trusted reading at or before it and the first one after it.
  *
- * <p>A reading far in the future, or far before the timeline, is taken to be wrong and casts no
- * doubt on others. Otherwise one write with a clock that is a year off would make a year ambiguous.
+ * <p>A reading far in the future, or far before the timeline's start, is discarded and does not
+ * discredit others. Otherwise a single write with a clock that is a year off would make that whole
+ * year ambiguous.
  */
 final class ClockReadings {
 
-    /** How far readings may be out of order: clocks of two processes, and writes not yet synced. */
+    /**
+     * The tolerance for readings that are out of order, due to two processes' clocks or unsynced
+     * writes.
+     */
     private static final long SKEW_MILLIS = 2_000;
 
-    /** How much later than a backup its last batch may be: the clock is read before the log. */
+    /**
+     * How much newer than a backup's timestamp its last batch may be; the clock is read before the
+     * log.
+     */
     private static final long BACKUP_MILLIS = 60_000;
 
-    /** How far off a reading must be to count as wrong: more than any mistaken time zone. */
+    /** The error beyond which a reading is discarded; greater than any time zone mistake. */
     private static final long IMPLAUSIBLE_MILLIS = Duration.ofDays(7).toMillis();
 
     /**
-     * One reading of a clock.
+     * One clock reading.
      *
-     * @param before sequence number of the store before it
-     * @param after sequence number after it; greater only for a batch
+     * @param before the store's sequence number before the reading
+     * @param after the sequence number after it; greater than {@code before} only for a batch
      * @param isBackup whether it is the time up to which a backup is complete
-     * @param history that has the state after it
+     * @param history the history that contains the state after the reading
      */
     record Reading(long millis, long before, long after, boolean isBackup, History history) {
 
-        /** Returns its place in the log. Readings between the same two batches have no order. */
+        /**
+         * Returns a sort key in log order. Readings between the same two batches have equal keys.
+         */
         private long position() {
             return before + after;
         }
@@ -58,13 +68,13 @@ final class ClockReadings {
     }
 
     /**
-     * The trusted readings around the wanted time.
+     * The trusted readings around the target time.
      *
-     * @param last the last one up to it
+     * @param last the last one at or before it
      * @param next the first one after it
-     * @param state the reading after which the store was as at that time; null if that is unknown
-     * @param crossings if a wrong clock may be the reason, the sequence numbers at which a clock
-     *     passed that time
+     * @param state the reading that marks the store's state at the target time, or null if unknown
+     * @param crossings the sequence numbers at which a clock passed the target time, if a wrong
+     *     clock may be why the state is unknown
      */
     record Bounds(
             @Nullable Reading last,
@@ -79,7 +89,7 @@ final class ClockReadings {
         this.wantedMillis = wantedMillis;
     }
 
-    /** Adds the readings of a history. Reads only the segments that span the wanted time. */
+    /** Adds the readings of a history. Reads only the segments that span the target time. */
     void add(History history, Timeline timeline, Directory repository) throws IOException {
         for (StoredPart part : history.parts()) {
             add(part.createdMillis(), part.begin().firstSequence() - 1, false, history);
@@ -104,7 +114,7 @@ final class ClockReadings {
         readings.add(new Reading(millis, sequence, sequence, isBackup, history));
     }
 
-    /** Adds the two batches around the wanted time; times never decrease within a segment. */
+    /** Adds the two batches around the target time; times never decrease within a segment. */
     private void addBatches(StoredPart part, History history, Directory repository)
             throws IOException {
         new FileCheck(repository, new FileCopier(ProgressListener.NONE, 0)).require(part.file());
@@ -137,10 +147,9 @@ final class ClockReadings {
     }
 
     /**
-     * Judges the readings.
+     * Evaluates the readings.
      *
-     * @param nowMillis by the clock of the restore, which is ignored if it is before the wanted
-     *     time
+     * @param nowMillis the current time of the restore; ignored if it is before the target time
      */
     Bounds bounds(long nowMillis) {
         readings.sort(

@@ -11,12 +11,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is in a repository.
+ * A point-in-time listing of a backup repository: its files, backups and timelines.
  *
- * @param names of all files
- * @param backups that can be read, oldest first
- * @param timelines of these backups
- * @param damaged by their numbers: the backups whose own file cannot be read, and why
+ * @param names the names of all files
+ * @param backups the readable backups, oldest first
+ * @param timelines the timelines of these backups
+ * @param damaged the errors of the backups whose {@code .backup} file is corrupt, by number
  */
 record Contents(
         List<String> names,
@@ -25,7 +25,7 @@ record Contents(
         SortedMap<Long, LogKVException.Corruption> damaged) {
 
     /**
-     * Reads the files of the backups, and no others.
+     * Lists a repository. Reads only the {@code .backup} files.
      *
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one
      */
@@ -37,7 +37,7 @@ record Contents(
             contents = read(directory, before);
             names = directory.list();
             if (!finished(names).equals(finished(before))) {
-                contents = null; // somebody has made or deleted a backup meanwhile
+                contents = null; // a backup was created or deleted concurrently
             }
         }
         return contents;
@@ -73,7 +73,7 @@ record Contents(
         return bytes;
     }
 
-    /** Returns whether there is a backup that can be read. */
+    /** Returns whether a readable backup has the given number. */
     boolean has(long number) {
         return backups.stream().anyMatch(backup -> backup.number() == number);
     }
@@ -95,7 +95,7 @@ record Contents(
                         damaged.isEmpty() ? 0 : damaged.lastKey());
     }
 
-    /** Returns the timeline of one of the backups. */
+    /** Returns the timeline that contains a backup. */
     Timeline timeline(StoredBackup backup) {
         return timelines.stream()
                 .filter(timeline -> timeline.has(backup))

@@ -9,16 +9,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether the log of a store continues that of a backup. */
+/** Whether a store's log continues the log of a backup. */
 enum Continuity {
 
-    /** The store has the bytes that the backup ends with. */
+    /** The store's log contains the bytes that the backup ends with. */
     PROVEN,
 
     /** The store no longer has that part of its log, and nothing contradicts the backup. */
     ASSUMED,
 
-    /** It is another store, or a copy that lacks the end of the backup. */
+    /** The store is a different one, or a copy that lacks the end of the backup. */
     BROKEN;
 
     /** Compares a store with the end of a backup. Engine threads only. */

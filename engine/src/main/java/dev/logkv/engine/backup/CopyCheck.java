@@ -10,19 +10,20 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Tells a copy of a store, such as one for staging, from its successor: a restored store whose
- * original was not written since the restore. Engine threads only.
+ * Distinguishes a copy of a store, such as a staging copy, from its successor. A successor is a
+ * restored store whose original has not been written to since the restore. Engine threads only.
  *
- * @param location of the store in question
- * @param storeId of that store
- * @param branch of that store
+ * @param location the location of the store being checked
+ * @param storeId its store id
+ * @param branch its branch id
  */
 record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
 
     /**
-     * Checks a backup that a restore has chosen by default.
+     * Checks the backup that a restore chose by default.
      *
-     * @throws IllegalArgumentException if it is of a copy of a store with earlier backups
+     * @throws IllegalArgumentException if it is the backup of a copy, and the original has earlier
+     *     backups
      */
     static void checkDefault(Places places, Contents contents, StoredBackup chosen) {
         List<Series> all = Series.all(contents.backups());
@@ -54,7 +55,7 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
                         source.isKnown() ? ", " + source.text() : "");
     }
 
-    /** Format version 1 records too little to tell. */
+    /** Returns false for format version 1, which records too little to decide. */
     private boolean isCopyOf(StoredBackup original) {
         Location source = original.lineage().location();
         return source.isKnown()
@@ -62,7 +63,7 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
                         || hasOriginalAt(source));
     }
 
-    /** Returns whether the store is a copy of one that is still in another directory. */
+    /** Returns whether the store is a copy of one that still exists at another location. */
     boolean hasOriginalAt(Location original) {
         return hasStore(
                 original,
@@ -76,7 +77,7 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
                 && lastWriteMillis <= StoreIds.restoredMillis(branch).orElse(Long.MIN_VALUE);
     }
 
-    /** Returns whether another directory has a readable store that passes a test. */
+    /** Returns whether another directory contains a readable store that matches a predicate. */
     boolean hasStore(Location other, Predicate<StoredState> test) {
         if (!other.isKnown()) {
             return false;
@@ -84,7 +85,7 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
         try {
             Path path = places.path().getFileSystem().getPath(other.path());
             if (places.fileSystem().realPath(path).toString().equals(location.path())) {
-                return false; // this store, perhaps through a link that a move has left
+                return false; // the same store, perhaps through a link left by a move
             }
             places.checkSource(path);
             try (StoredState found = StoredState.open(places.fileSystem(), path, 0)) {

@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads files of a repository to their end and compares them with what backups say. Engine threads
- * only.
+ * Verifies files in a repository against the lengths and checksums that the backups record. Engine
+ * threads only.
  */
 final class FileCheck {
 
@@ -27,9 +27,10 @@ final class FileCheck {
     }
 
     /**
-     * Reads all that a restore needs, and returns the first plan that has nothing damaged.
+     * Verifies the files of each plan in turn, and returns the first plan whose files are all
+     * intact.
      *
-     * @throws LogKVException.Corruption if none is left
+     * @throws LogKVException.Corruption if there is none
      */
     RestorePlan soundOf(List<RestorePlan> plans) throws IOException {
         Map<StoredFile, Optional<LogKVException.Corruption>> checked = new LinkedHashMap<>();
@@ -73,7 +74,7 @@ final class FileCheck {
         return true;
     }
 
-    /** Returns what is wrong with a file, or null. */
+    /** Returns the corruption in a file, or null if it is intact. */
     LogKVException.@Nullable Corruption problemOf(String name, Need need) throws IOException {
         try (StoreFile file = repository.openIfPresent(name)) {
             if (file == null) {

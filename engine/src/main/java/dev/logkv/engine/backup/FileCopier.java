@@ -10,40 +10,42 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
- * Reads, compares and copies parts of files through a buffer, and tells how far that has come.
- * Engine threads only; for one thread.
+ * Checksums, compares and copies file ranges through a buffer, and reports progress. Engine threads
+ * only; not thread-safe.
  */
 final class FileCopier {
 
     private final ProgressListener listener;
     private final byte[] buffer = new byte[StoreFile.CALL_BYTES];
 
-    /** What is in the target already; made when it is first needed. */
+    /** A buffer for the target's existing bytes; allocated lazily. */
     private byte[] other = {};
 
     private long done;
     private long total;
 
     /**
-     * @param total how many bytes will pass, or be {@linkplain #skip left out}
+     * Creates a copier.
+     *
+     * @param total the number of bytes that will be processed or {@linkplain #skip skipped}
      */
     FileCopier(ProgressListener listener, long total) {
         this.listener = listener;
         this.total = total;
     }
 
-    /** Says that more will pass than was expected. */
+    /** Adds to the expected total. */
     void expect(long bytes) {
         total += bytes;
     }
 
-    /** Says that something need not pass. */
+    /** Counts bytes as done and reports progress. */
     void skip(long bytes) {
         done += bytes;
         listener.progress(Math.min(done, total), total);
     }
 
-    /** Adds a part of a file to a checksum. */
+    /** Adds a range of a file to a checksum. */
     void read(StoreFile file, long from, long to, CRC32C checksum) throws IOException {
         for (long at = from; at < to; ) {
             int count = load(file, at, to, buffer);
@@ -54,8 +56,8 @@ final class FileCopier {
     }
 
     /**
-     * Copies a part of a file to the same place in another one, and adds it to a checksum. What is
-     * there already is not written again.
+     * Copies a range of a file to the same offset in the target, and adds it to a checksum. Chunks
+     * that the target already has are not rewritten.
      */
     void copy(StoreFile source, long from, long to, StoreFile target, CRC32C checksum)
             throws IOException {
@@ -72,8 +74,8 @@ final class FileCopier {
     }
 
     /**
-     * Returns whether a copy begins with the first bytes of its source. All of these are added to a
-     * checksum, whatever the result.
+     * Returns whether a copy starts with the first {@code bytes} bytes of its source. All of these
+     * source bytes are added to the checksum, regardless of the result.
      */
     boolean compare(StoreFile source, long bytes, StoreFile copy, CRC32C checksum)
             throws IOException {
@@ -86,12 +88,12 @@ final class FileCopier {
             skip(count);
         }
         if (!isSame) {
-            expect(bytes); // the source passes again
+            expect(bytes); // the source will be read again
         }
         return isSame;
     }
 
-    /** Returns whether a file is readable and begins with bytes that have a recorded checksum. */
+    /** Returns whether a file is readable and its prefix matches a recorded length and checksum. */
     boolean matches(StoreFile file, StoredFile recorded) {
         CRC32C checksum = new CRC32C();
         expect(recorded.bytes());
@@ -103,18 +105,18 @@ final class FileCopier {
         return (int) checksum.getValue() == recorded.checksum();
     }
 
-    /** Returns whether a file has the bytes in the buffer at an offset, and can be read there. */
+    /** Returns whether the target is readable at an offset and matches the buffer there. */
     private boolean isThere(StoreFile target, long at, int count) {
         other = other.length == 0 ? new byte[buffer.length] : other;
         try {
             load(target, at, at + count, other);
         } catch (IOException unreadable) {
-            return false; // so it is written again
+            return false; // the chunk is then rewritten
         }
         return Arrays.equals(buffer, 0, count, other, 0, count);
     }
 
-    /** Reads up to the end of the buffer, or to a multiple of its length. */
+    /** Reads one chunk, which ends at {@code to} or at the next multiple of the buffer's length. */
     private static int load(StoreFile file, long from, long to, byte[] target) throws IOException {
         int wanted = (int) Math.min(to - from, target.length - from % target.length);
         long count = file.read(from, MemorySegment.ofArray(target).asSlice(0, wanted));

@@ -18,14 +18,14 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Takes files into a repository that never change: tables, and segments of values. Each is stored
- * once, and is checked to its last byte before it has its name. A stored file is shared only if it
- * equals that of the store and has the checksum in its name; a corrupt one is replaced. Engine
+ * Copies immutable files (tables and value segments) into a repository, with deduplication. A new
+ * file is fully verified before it gets its final name. An existing file is shared only if it
+ * equals the store's file and matches the checksum in its name; a corrupt one is replaced. Engine
  * threads only.
  */
 final class FileIntake {
 
-    /** Looks for damage in a file that was copied. */
+    /** Verifies a file after it was copied. */
     private interface Check {
         void run(MemorySegment bytes) throws IOException;
     }
@@ -34,7 +34,7 @@ final class FileIntake {
     private final UUID storeId;
     private final FileCopier copier;
 
-    /** Names in the repository, by those in a store. */
+    /** Maps a file's name in the store to its candidates in the repository. */
     private final Map<String, List<String>> stored = new HashMap<>();
 
     private long newBytes;
@@ -52,16 +52,16 @@ final class FileIntake {
     }
 
     /**
-     * Takes a table.
+     * Copies or shares a table.
      *
-     * @throws LogKVException.Corruption if it is damaged; it is not in the repository then
+     * @throws LogKVException.Corruption if it is corrupt, in which case it is not added
      */
     StoredFile table(StoreFile table, long number) throws IOException {
         return take(
                 table, bytes -> Table.of(bytes, table.name(), number, storeId, null).checkSums());
     }
 
-    /** Takes a segment of values, as above. */
+    /** Copies or shares a value segment, like {@link #table}. */
     StoredFile values(StoreFile segment, long id) throws IOException {
         return take(segment, bytes -> checkValues(bytes, segment.name(), id));
     }
@@ -74,7 +74,7 @@ final class FileIntake {
         }
         RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
         while (records.next()) {
-            // each is checked completely
+            // next() verifies each record
         }
         if (records.end() < bytes.byteSize()) {
             throw new LogKVException.Corruption(name, records.end(), records.stop());
@@ -136,7 +136,7 @@ final class FileIntake {
         }
     }
 
-    /** Returns how many bytes were not there before. */
+    /** Returns the number of bytes added to the repository. */
     long newBytes() {
         return newBytes;
     }

@@ -18,15 +18,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backups that are made again and again, and grow in between with the log of the store. Engine
- * threads only, one at a time; has the repository locked until it is closed.
+ * A continuous backup. It makes a new backup at a fixed interval, and in between extends the latest
+ * one with the store's log. It holds the repository's lock until it is closed. Engine threads only;
+ * not thread-safe.
  */
 final class Following implements AutoCloseable {
 
-    /** How often the log is copied while files are compared, in milliseconds. */
+    /** The interval at which the log is copied while files are being compared, in milliseconds. */
     private static final long COPY_MILLIS = 1_000;
 
-    /** Of the backups that were made; the caller logs and removes them between rounds. */
+    /** Warnings from new backups; the caller logs and clears them between rounds. */
     final List<String> warnings = new ArrayList<>();
 
     private final Places places;
@@ -43,13 +44,13 @@ final class Following implements AutoCloseable {
     private long sharedBytes;
     private Duration duration = Duration.ZERO;
 
-    /** The segment that the hold was moved to. */
+    /** The segment that the hold was last moved to. */
     private long heldSegment;
 
     /** When the log was last copied during a comparison. */
     private long copiedMillis;
 
-    /** Whether the tail has failed: the next backup cannot rely on it. */
+    /** Whether tailing the log has failed, so that the next backup cannot rely on it. */
     private boolean isTailLost;
 
     private Following(
@@ -69,7 +70,7 @@ final class Following implements AutoCloseable {
         this.keep = keep;
     }
 
-    /** Locks the repository, and has the store keep its log from now on. */
+    /** Locks the repository, and places a hold on the store's log. */
     static Following begin(Places places, InstantSource clock, Path store, Duration every, int keep)
             throws IOException {
         places.checkSource(store);
@@ -86,9 +87,9 @@ final class Following implements AutoCloseable {
     }
 
     /**
-     * Copies what is new, or makes the next backup if it is due or something was missed.
+     * Copies new log records, or makes a new backup if one is due or the log has a gap.
      *
-     * @param listener is told of a backup that is made
+     * @param listener receives the progress of a new backup
      */
     Backup.Created round(ProgressListener listener) throws IOException {
         long now = clock.millis();
@@ -109,7 +110,7 @@ final class Following implements AutoCloseable {
         backup = made;
     }
 
-    /** Returns the present backup with what is new, or null if there is none that can grow. */
+    /** Extends the current backup with new log records; returns null if it cannot be extended. */
     private @Nullable StoredBackup grown(long now) throws IOException {
         LogTail present = tail;
         if (present == null || isTailLost) {
@@ -123,7 +124,7 @@ final class Following implements AutoCloseable {
             return longer;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
             isTailLost = true;
-            return null; // another backup finds out whether there is more to it than a gap
+            return null; // a new backup will show whether this is more than a gap
         }
     }
 
@@ -131,7 +132,7 @@ final class Following implements AutoCloseable {
         long began = System.nanoTime();
         Map<String, StoredFile> verified = verifyFiles(now, listener);
         if (hold.bytes() == 0) { // the store was replaced by a copy, which has no holds
-            checkStore(now); // or by another one, which is to stay as it is
+            checkStore(now); // or by an unrelated store, which must not be modified
             hold.begin(Hold.BYTES_MAX, now);
         }
         boolean isExtra = now < dueMillis;
@@ -150,7 +151,7 @@ final class Following implements AutoCloseable {
         sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);
         Sweep.prune(repository, keep);
-        // Read again: it may have lost the parts that joined it to deleted backups.
+        // Reread it: pruning may have removed the parts that connected it to deleted backups.
         StoredBackup made = Contents.of(repository).backups().getLast();
         if (!isExtra) {
             dueMillis = now + every.toMillis();
@@ -159,7 +160,9 @@ final class Following implements AutoCloseable {
         return made;
     }
 
-    /** Compares the shared files, which reads the whole store, and keeps copying the log. */
+    /**
+     * Compares the shared files. This reads the whole store, so it keeps copying the log meanwhile.
+     */
     private Map<String, StoredFile> verifyFiles(long now, ProgressListener listener) {
         LogTail present = tail;
         if (present == null || isTailLost) {
@@ -173,7 +176,7 @@ final class Following implements AutoCloseable {
                         copyIfDue();
                     });
         } catch (IOException | LogKVException.Corruption unreadable) {
-            return Map.of(); // the backup reads the files again, and reports what is wrong
+            return Map.of(); // the backup rereads the files and reports any problem
         }
     }
 
@@ -221,7 +224,7 @@ final class Following implements AutoCloseable {
         }
     }
 
-    /** Lets the store go on without the log that was copied. */
+    /** Releases the hold on the log that was copied, and unlocks the repository. */
     @Override
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();

@@ -11,33 +11,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moments that a store can be restored to without a gap, up to the end of one backup. Whether
- * two parts of the log belong together is in the parts: each has the checksum of what is before it.
+ * A gapless chain of log segments that ends at one backup. A store can be restored to any point in
+ * time in it. The chain is reconstructed from the parts themselves, each of which records the
+ * checksum of its predecessor.
  *
- * @param head the backup at the end
- * @param parts of the log, oldest first, each continuing the one before it
- * @param bases the tables to begin with, those with the least first; at least one
+ * @param head the backup at the end of the chain
+ * @param parts the log, oldest first, each part continuing the previous one
+ * @param bases the sets of tables that a restore can start from, oldest first; at least one
  */
 record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
 
     /**
-     * Tables that have all operations before some part of the log, and nothing after that.
+     * A set of tables with exactly the operations that precede one part of the log.
      *
      * @param part the index of that part
      * @param version the tables
-     * @param files what they need
+     * @param files the files that the version needs
      */
     record Base(int part, Version version, List<StoredFile> files) {}
 
-    /** Returns the histories that backups lead to, the newest first. None contains another one. */
+    /** Returns the maximal histories of the given backups, newest first. None contains another. */
     static List<History> all(List<StoredBackup> backups) {
         return all(backups, _ -> true);
     }
 
     /**
-     * Returns some of them.
+     * Returns the maximal histories that end at selected backups, newest first.
      *
-     * @param isHead which backups may be at the end of one
+     * @param isHead selects the backups at which a history may end
      */
     static List<History> all(List<StoredBackup> backups, Predicate<StoredBackup> isHead) {
         List<History> histories = new ArrayList<>();
@@ -51,7 +52,7 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
     }
 
     static History endingWith(StoredBackup head, List<StoredBackup> all) {
-        // The log of a repaired store begins like that of its original, after other tables.
+        // A repaired store's log starts like its original's, but on top of different tables.
         List<StoredBackup> backups =
                 all.stream().filter(backup -> backup.storeId().equals(head.storeId())).toList();
         Map<Long, List<StoredPart>> known = new HashMap<>();
@@ -83,8 +84,8 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
     }
 
     /**
-     * Only a backup tells which tables a log needs. The first segment of all may need some, too:
-     * that of a repaired store does.
+     * Finds the bases. Only a backup records which tables a log needs. Even the very first segment
+     * may need tables, as in a repaired store.
      */
     private static List<Base> bases(
             List<StoredPart> parts, List<StoredBackup> backups, StoredBackup head) {
@@ -102,8 +103,8 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
     }
 
     /**
-     * Returns whether a backup has the bulk load that a part of the log comes after, if any.
-     * Another one may have been made at the same place, in another copy of the store.
+     * Returns whether a backup contains the bulk load, if any, that precedes a part of the log.
+     * Another copy of the store may have run a different load at the same position.
      */
     private static boolean hasSameLoad(StoredBackup backup, StoredPart part, StoredBackup head) {
         return !part.begin().isAfterLoad()
@@ -115,17 +116,17 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
                                                 && other.createdMillis() == part.createdMillis());
     }
 
-    /** Returns whether the end of a backup is one of these moments. */
+    /** Returns whether this history contains the end of a backup. */
     boolean contains(StoredBackup backup) {
         return parts.stream().anyMatch(part -> part.covers(backup.parts().getLast()));
     }
 
-    /** Returns the sequence number of the last operation at the first moment. */
+    /** Returns the earliest restorable sequence number. */
     long firstSequence() {
         return parts.getFirst().begin().firstSequence() - 1;
     }
 
-    /** Returns the time of the first moment, in milliseconds since the epoch. */
+    /** Returns the earliest restorable time, in milliseconds since the epoch. */
     long firstMillis() {
         return parts.getFirst().createdMillis();
     }

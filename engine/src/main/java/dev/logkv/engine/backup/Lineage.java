@@ -3,13 +3,13 @@ package dev.logkv.engine.backup;
 import java.util.List;
 
 /**
- * How a backup relates to the earlier ones in its repository, as {@link Admission} has decided.
+ * How a backup relates to the earlier ones in its repository, as decided by {@link Admission}.
  *
- * @param location of the store
- * @param series number of the first backup of its {@link Series}; 0 in format version 1
- * @param isAdopting whether all backups before that one belong to the series too
- * @param fork where its {@link Timeline} begins
- * @param line number of that timeline in the public API, which a prune must not change; 0 in format
+ * @param location the store's location
+ * @param series the number of the first backup of its {@link Series}; 0 in format version 1
+ * @param isAdopting whether the series also includes all backups before that one
+ * @param fork the start of its {@link Timeline}
+ * @param line the timeline's number in the public API, which pruning must not change; 0 in format
  *     version 1
  * @param isHostFixed whether the previous backup of the series was made on the same host
  */
@@ -21,22 +21,22 @@ record Lineage(
         int line,
         boolean isHostFixed) {
 
-    /** Of a backup in format version 1. */
+    /** The lineage of a backup in format version 1. */
     static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, 0, false);
 
     /**
-     * The beginning of a timeline.
+     * The start of a timeline.
      *
-     * @param number of its first backup; 0 if that has format version 1
-     * @param millis when the store was restored, if that is known; otherwise up to when the earlier
-     *     backups reached, or {@link Long#MIN_VALUE} if there were none
-     * @param isExact whether it is the time of the restore
+     * @param number the number of its first backup; 0 if that has format version 1
+     * @param millis the time of the restore, if known; otherwise the end time of the earlier
+     *     backups, or {@link Long#MIN_VALUE} if there were none
+     * @param isExact whether {@code millis} is the time of the restore
      */
     record Fork(long number, long millis, boolean isExact) {
 
         static final Fork UNKNOWN = new Fork(0, Long.MIN_VALUE, false);
 
-        /** Returns the beginning of a timeline that is only known to follow some backups. */
+        /** Returns the fork of a timeline that is only known to start after some backups. */
         static Fork after(long number, List<StoredBackup> earlier) {
             return new Fork(
                     number,

@@ -5,15 +5,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Where a store was when it was backed up. Only this tells a store from a copy of its files.
+ * The host and directory of a store at the time of a backup. Nothing else distinguishes a store
+ * from a plain copy of its files.
  *
- * @param host name of the machine; empty if unknown
- * @param path real path of the store's directory; empty if unknown
- * @param inode of that directory; 0 if unknown
+ * @param host the host name; empty if unknown
+ * @param path the real path of the store's directory; empty if unknown
+ * @param inode the directory's inode number; 0 if unknown
  */
 record Location(String host, String path, long inode) {
 
-    /** Of a backup in format version 1. */
+    /** The location of a backup in format version 1. */
     static final Location UNKNOWN = new Location("", "", 0);
 
     static Location of(FileSystem fileSystem, Path store) throws IOException {
@@ -25,20 +26,23 @@ record Location(String host, String path, long inode) {
         return !path.isEmpty();
     }
 
-    /** Returns whether two locations are one place. A restore or a repair changes the inode. */
+    /**
+     * Returns whether host and path are equal. Ignores the inode, which a restore or repair
+     * changes.
+     */
     boolean isSamePlace(Location other) {
         return path.equals(other.path) && host.equals(other.host);
     }
 
     /**
-     * Returns whether at most the host differs, as it does for a job in a new container. That is no
-     * proof: the roots of volumes and the directories of cloned disks have equal inodes too.
+     * Returns whether at most the host differs, as for a job in a new container. This is not proof:
+     * volume roots and directories on cloned disks also have equal inode numbers.
      */
     boolean mayBeSameVolume(Location other) {
         return path.equals(other.path) && inode != 0 && inode == other.inode;
     }
 
-    /** Returns this for messages and listings. */
+    /** Formats the location for messages and listings. */
     String text() {
         return host.isEmpty() ? path : host + ":" + path;
     }

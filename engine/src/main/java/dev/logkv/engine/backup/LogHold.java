@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hold by which a store keeps its log for the next backup in a directory, so that the moments
- * between two backups can be restored. There may be none. Engine threads only.
+ * Manages the hold that retains a store's log for one repository, so that points in time between
+ * two backups can be restored. The hold is optional. Engine threads only.
  */
 final class LogHold {
 
@@ -28,7 +28,9 @@ final class LogHold {
     private final String name;
 
     /**
-     * @param repository where the backups are; each has a hold of its own
+     * Creates a handle on the hold, which need not exist.
+     *
+     * @param repository the repository's path; each repository has its own hold
      */
     LogHold(FileSystem fileSystem, Path store, Path repository) {
         this.fileSystem = fileSystem;
@@ -50,7 +52,7 @@ final class LogHold {
         }
     }
 
-    /** Returns how much the store keeps at most; 0 if there is no hold. */
+    /** Returns the hold's size limit, or 0 if there is no hold. */
     long bytes() throws IOException {
         Hold present = present();
         return present == null ? 0 : present.bytesMax();
@@ -63,7 +65,7 @@ final class LogHold {
         }
     }
 
-    /** Returns the hold, or null if there is none or its file is damaged. */
+    /** Returns the hold, or null if there is none or its file is corrupt. */
     private @Nullable Hold read(Holds holds) throws IOException {
         try {
             return holds.read(name);
@@ -73,9 +75,9 @@ final class LogHold {
     }
 
     /**
-     * Has the store keep its log from now on. One that does already goes on from where it is.
+     * Starts retaining the log. An existing hold of the same branch keeps its position.
      *
-     * @param bytesMax how much it keeps at most
+     * @param bytesMax the maximum number of bytes retained
      */
     void begin(long bytesMax, long nowMillis) throws IOException {
         try (Directory directory = fileSystem.openDirectory(store)) {
@@ -96,7 +98,7 @@ final class LogHold {
         }
     }
 
-    /** Lets go of what a backup has, if there is a hold. */
+    /** Advances the hold, if there is one, to the end of a backup. */
     void release(StoredBackup backup, long nowMillis) throws IOException {
         if (isThere()) {
             try (Directory directory = fileSystem.openDirectory(store)) {
@@ -115,7 +117,7 @@ final class LogHold {
         }
     }
 
-    /** Has the store keep nothing any more. */
+    /** Removes the hold. */
     void end() throws IOException {
         if (isThere()) {
             try (Directory directory = fileSystem.openDirectory(store)) {

@@ -20,11 +20,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes segments of the log into a repository. Each is one file there, which grows with the
- * segment. What is in it after the last byte that a backup has counts for nothing. A segment whose
- * beginning is not what the repository has, because the store went another way after a restore,
- * gets a file of its own. Shared bytes are compared in full, and corrupt ones are rewritten. Engine
- * threads only.
+ * Copies log segments into a repository incrementally. Each segment is one file there, which grows
+ * with the segment. Bytes past the last one that a backup references are ignored. A segment that
+ * differs from the repository's copy, because the store diverged after a restore, gets a separate
+ * file. Shared bytes are compared in full, and corrupt ones are rewritten. Engine threads only.
  */
 final class LogIntake {
 
@@ -33,10 +32,10 @@ final class LogIntake {
     private final LogVariants variants;
     private final FileCopier copier;
 
-    /** Segments with values that were taken, by number; they may be parts of the log too. */
+    /** The copied segments that tables point into, by number; they may also be parts of the log. */
     private final Map<Long, Sealed> sealed = new HashMap<>();
 
-    /** The last segment that was taken, with the checksum of what was, to go on from there. */
+    /** The last segment copied, with its running checksum, so that copying can resume there. */
     private @Nullable Taken last;
 
     private long newBytes;
@@ -53,8 +52,8 @@ final class LogIntake {
     }
 
     /**
-     * Takes a segment whose records were read, up to where it counts. This is durable when the
-     * method returns, but for the name of the file.
+     * Copies the used part of a segment whose records have been verified. On return the data is
+     * durable, but the directory entry may not be.
      */
     StoredPart take(LogPart part) throws IOException {
         StoredFile taken =
@@ -65,10 +64,10 @@ final class LogIntake {
     }
 
     /**
-     * Takes a sealed segment that is known from the header of its successor only. Its records are
-     * read first, which also gives the time of the last one.
+     * Copies a sealed segment whose extent is known only from its successor's header. Its records
+     * are verified first, which also yields the time of the last one.
      *
-     * @throws LogKVException.Corruption if it is corrupt; nothing is written then
+     * @throws LogKVException.Corruption if it is corrupt, in which case nothing is written
      */
     StoredPart takeUnread(LogPart part) throws IOException {
         Sealed taken = sealed.get(part.header().number());
@@ -118,7 +117,7 @@ final class LogIntake {
         return grow(segment, header, variants.add(header.number()), 0, bytes, new CRC32C());
     }
 
-    /** Takes a segment without records, whose header may be on no device yet. */
+    /** Copies an empty segment, whose header may not be on disk yet. */
     private StoredFile takeHeader(SegmentHeader header) throws IOException {
         byte[] bytes = header.toBytes();
         CRC32C checksum = new CRC32C();
@@ -142,15 +141,15 @@ final class LogIntake {
                 file.write(0, MemorySegment.ofArray(bytes));
                 newBytes += bytes.length;
             }
-            file.force(); // also if it comes from an interrupted backup
+            file.force(); // even if an interrupted backup wrote it
         }
         return taken;
     }
 
     /**
-     * Takes a whole segment that tables point into.
+     * Copies a whole segment that tables point into.
      *
-     * @throws LogKVException.Corruption if it is damaged; it is not in the repository then
+     * @throws LogKVException.Corruption if it is corrupt, in which case it is not added
      */
     StoredFile takeSealed(StoreFile segment, long number) throws IOException {
         try (Arena arena = repository.newArena()) {
@@ -172,12 +171,12 @@ final class LogIntake {
     private static RecordScanner end(MemorySegment bytes, SegmentHeader header) throws IOException {
         RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
         while (records.next()) {
-            // each is checked completely
+            // next() verifies each record
         }
         return records;
     }
 
-    /** Returns whether a stored file is intact, and begins with the first bytes of a segment. */
+    /** Returns whether a stored file is intact and starts with the first bytes of a segment. */
     private boolean isShared(StoreFile segment, StoredFile stored, long bytes, CRC32C checksum)
             throws IOException {
         try (StoreFile file = repository.openIfPresent(stored.name())) {
@@ -188,8 +187,9 @@ final class LogIntake {
     }
 
     /**
-     * Returns whether a file is corrupt or missing, and had a given header. Its checksum does not
-     * tell that: a header ends with its own, and all such bytes have the same one.
+     * Returns whether a file is a corrupt or missing copy of the segment with the given header. The
+     * recorded checksum cannot identify the header: a header ends with its own CRC, so all headers
+     * have the same CRC overall.
      */
     private boolean isCorruptCopy(StoredFile stored, SegmentHeader header) throws IOException {
         byte[] found = headerOf(stored);
@@ -206,7 +206,7 @@ final class LogIntake {
         }
     }
 
-    /** Returns the first bytes of a file, with zeros for what is missing. */
+    /** Returns the header bytes of a file, with zeros for any that are missing. */
     private byte[] headerOf(StoredFile stored) throws IOException {
         byte[] bytes = new byte[SegmentHeader.BYTES];
         try (StoreFile file = repository.openIfPresent(stored.name())) {
@@ -223,10 +223,11 @@ final class LogIntake {
     }
 
     /**
-     * Adds to a file what it lacks of a segment. Damage to what it has is mended, or all backups
-     * from now on would be damaged as well.
+     * Copies the bytes of a segment that a file lacks. Corrupt bytes in the copied range are
+     * rewritten; otherwise all later backups would be corrupt too.
      *
-     * @param from up to where the file was read or written by this, with that checksum
+     * @param from the offset up to which this instance has verified or written the file, and which
+     *     {@code checksum} covers
      */
     private StoredFile grow(
             StoreFile segment,
@@ -252,7 +253,7 @@ final class LogIntake {
         return taken;
     }
 
-    /** Returns how many bytes no backup had before. */
+    /** Returns the number of bytes added to the repository or rewritten. */
     long newBytes() {
         return newBytes;
     }

@@ -24,18 +24,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to a backup what is written to the log of its store after it. The backup keeps its tables,
- * and its log goes on. Engine threads only, one at a time, with the repository locked.
+ * Tails a store's log and appends the new records to an existing backup, whose tables stay the
+ * same. Engine threads only, with the repository locked; not thread-safe.
  */
 final class LogTail implements AutoCloseable {
 
-    /** From the operations of a record back to its checksum. */
+    /** The distance in bytes from a record's checksum to its operations. */
     private static final int CHECKSUM_BEFORE = 20;
 
-    /** The least idle time before a bulk load that is worth a backup, in milliseconds. */
+    /** The minimum idle time before a bulk load that justifies an extra backup, in milliseconds. */
     private static final long IDLE_MILLIS = 60_000;
 
-    /** The store has deleted a segment before it was copied. */
+    /** Thrown if the store deleted a segment before it was copied. */
     static final class SegmentGone extends IOException {
 
         private static final long serialVersionUID = 1;
@@ -52,13 +52,15 @@ final class LogTail implements AutoCloseable {
     private final BatchReader batches;
     private StoredBackup backup;
 
-    // Of the last batch that was read.
+    // The checksum of the last batch read.
     private int lastChecksum;
     private long lastMillis;
 
     /**
-     * @param store opened for reading, and shared; closed with this
-     * @throws LogGap if the log goes on later than the backup ends
+     * Opens the log at the end of a backup.
+     *
+     * @param store opened for reading, with the shared readers' lock; closed with this object
+     * @throws LogGap if the store no longer has the log from the end of the backup
      */
     private LogTail(Directory repository, Directory store, StoredBackup backup) throws IOException {
         this.repository = repository;
@@ -83,9 +85,9 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Opens the log of a store after a backup.
+     * Opens a store's log at the end of a backup.
      *
-     * @return null if the log goes on later than the backup ends
+     * @return null if the store no longer has the log from there
      */
     static @Nullable LogTail open(
             FileSystem fileSystem, Path store, Directory repository, StoredBackup backup)
@@ -104,9 +106,9 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Copies what is durable by now.
+     * Copies the records that are durable by now, and returns the extended backup.
      *
-     * @throws LogGap if the store has not kept all of it
+     * @throws LogGap if the store has not retained all of them
      */
     StoredBackup copy(long nowMillis) throws IOException {
         boolean isLonger = readOn(nowMillis);
@@ -117,9 +119,9 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Copies what comes before a bulk load, if there is one.
+     * Copies the records up to the next bulk load, if there is one.
      *
-     * @throws LogGap if the store has not kept all of it
+     * @throws LogGap if the store has not retained all of them
      */
     void copyToLoad(long nowMillis) throws IOException {
         boolean isLonger = readOn(nowMillis);
@@ -134,7 +136,7 @@ final class LogTail implements AutoCloseable {
         return SharedFiles.verify(store, repository, backup.files(), listener);
     }
 
-    /** Returns whether a path still has the store whose log this has copied. */
+    /** Returns whether a path still contains the store being tailed. */
     boolean isStoreAt(FileSystem fileSystem, Path path) {
         try {
             refresh();
@@ -153,7 +155,7 @@ final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Reads what is durable by now; returns whether there was anything. */
+    /** Reads the batches that are durable by now; returns whether there were any. */
     private boolean readOn(long nowMillis) throws IOException {
         refresh();
         batches.syncAbandonedTail(store, nowMillis);
@@ -172,9 +174,13 @@ final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Records the time even if nothing was written: a restore to that time has to know it. */
+    /**
+     * Updates the backup file. It records the time even if the log has not grown, because a restore
+     * to that time needs it.
+     */
     private StoredBackup write(boolean isLonger, long nowMillis) throws IOException {
-        // What was written by now may not be durable yet, and then it is not in the backup.
+        // A batch that is written but not yet durable is not in the backup, so stop before its
+        // time.
         long knownMillis = Math.min(nowMillis, batches.nextMillis() - 1);
         List<String> feeds = LostFeeds.namesIn(store);
         if (isLonger || knownMillis != backup.madeMillis() || !feeds.equals(backup.feeds())) {
@@ -188,8 +194,8 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Somebody may have restored another moment in the place of the store. Its files have the same
-     * names and begin in the same way, and the reader still has the old ones.
+     * Checks that no restore has replaced the store. The new files would have the same names and
+     * the same prefixes, while the reader still has the old ones open.
      */
     private void checkNotReplaced() throws IOException {
         StoredManifest manifest = LiveManifest.read(store, found -> found);
@@ -199,7 +205,7 @@ final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Returns the parts of the backup with what was read since. */
+    /** Copies the newly read log, and returns the backup's updated parts. */
     private List<StoredPart> parts() throws IOException {
         List<StoredPart> parts = new ArrayList<>(backup.parts());
         long end = batches.position().segment();
@@ -233,7 +239,7 @@ final class LogTail implements AutoCloseable {
         return parts;
     }
 
-    /** Returns how many bytes were copied. */
+    /** Returns the number of bytes copied. */
     long newBytes() {
         return intake.newBytes();
     }

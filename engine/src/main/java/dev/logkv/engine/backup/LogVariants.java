@@ -15,26 +15,27 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * The files that a repository has of each segment of the log: mostly one, and more where stores
- * went different ways after a restore. Engine threads only, with the repository locked.
+ * Tracks the repository's files for each log segment number. There is usually one, but there are
+ * several variants if stores diverged after a restore. Engine threads only, with the repository
+ * locked.
  */
 final class LogVariants {
 
     private final Directory repository;
 
-    /** Names by the number of the segment. */
+    /** File names by segment number. */
     private final Map<Long, List<String>> names = new HashMap<>();
 
-    /** How much of each file backups have, by its name. */
+    /** The longest prefix of each file that a backup references, by file name. */
     private final Map<String, StoredFile> known = new HashMap<>();
 
-    /** A part that a backup has of each file, by its name; it tells what the header was. */
+    /** A part that references each file, by file name; it records the file's header fields. */
     private final Map<String, StoredPart> parts = new HashMap<>();
 
-    /** The store that each of those belongs to. */
+    /** The store id of each file in {@link #parts}. */
     private final Map<String, UUID> storeIds = new HashMap<>();
 
-    /** Whether what no backup has can be written over: not if one of the backups cannot be read. */
+    /** Whether all backups are readable. Only then may unreferenced bytes be overwritten. */
     private final boolean isComplete;
 
     LogVariants(Directory repository, Contents contents) {
@@ -49,7 +50,7 @@ final class LogVariants {
             }
         }
         Set<String> all = new TreeSet<>(contents.names());
-        all.addAll(known.keySet()); // the name of a missing file is not given to another content
+        all.addAll(known.keySet()); // never reuse a missing file's name for other contents
         for (String name : all) {
             if (RepositoryFiles.isStored(name) && RepositoryFiles.isLog(name)) {
                 names(RepositoryFiles.storeNumber(name)).add(name);
@@ -57,7 +58,7 @@ final class LogVariants {
         }
     }
 
-    /** Returns whether a header agrees with what the backups record of a file's. */
+    /** Returns whether a header is consistent with what the backups record about a file. */
     boolean mayBeginWith(String name, SegmentHeader header) {
         StoredPart part = parts.get(name);
         return part == null
@@ -70,14 +71,14 @@ final class LogVariants {
         return names.computeIfAbsent(number, _ -> new ArrayList<>());
     }
 
-    /** Remembers that more of a file counts. */
+    /** Records a referenced prefix of a file, keeping the longest. */
     void learn(StoredFile file) {
         known.merge(file.name(), file, (a, b) -> a.bytes() >= b.bytes() ? a : b);
     }
 
     /**
-     * Returns the files that a segment may be in, as far as they count, the longest first. They may
-     * be corrupt or missing.
+     * Returns the variants of a segment with their referenced lengths, longest first. They may be
+     * corrupt or missing.
      */
     List<StoredFile> of(long number) throws IOException {
         List<StoredFile> found = new ArrayList<>();
@@ -94,7 +95,7 @@ final class LogVariants {
         return found;
     }
 
-    /** Makes another file for a segment. */
+    /** Creates an empty file for a new variant of a segment. */
     StoredFile add(long number) throws IOException {
         List<String> others = names(number);
         int variant = 1;

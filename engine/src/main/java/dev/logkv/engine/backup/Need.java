@@ -8,15 +8,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What backups need of one file.
+ * The requirements that backups place on one file in the repository.
  *
- * @param checksums by length: of that many of its first bytes
- * @param backups the numbers of those that cannot be restored without it. If there are none, it has
- *     moments between backups
+ * @param checksums the expected checksum of each referenced prefix, by length
+ * @param backups the numbers of the backups that cannot be restored without the file. If empty, the
+ *     file only serves points in time between backups
  */
 record Need(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
 
-    /** Returns what all backups need, by the names of the files. */
+    /** Returns the requirements of all backups, by file name. */
     static SortedMap<String, Need> ofAll(List<StoredBackup> backups) {
         SortedMap<String, Need> needs = new TreeMap<>();
         for (StoredBackup backup : backups) {
@@ -28,7 +28,7 @@ record Need(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
         return needs;
     }
 
-    /** Returns what is needed of a single file. */
+    /** Returns the requirement for a single file reference. */
     static Need of(StoredFile file) {
         return new Need(new TreeMap<>(Map.of(file.bytes(), file.checksum())), new TreeSet<>());
     }
@@ -40,7 +40,7 @@ record Need(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
         return need.backups();
     }
 
-    /** Returns how much of the file is needed. */
+    /** Returns the length of the longest referenced prefix. */
     long bytes() {
         return checksums.lastKey();
     }

@@ -12,15 +12,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where the backups are, and what may be beside them. Bad arguments are found here, before anything
+ * Opens a repository's directory, and validates source and target paths against it before anything
  * is written. Engine threads only.
  *
- * @param path of the directory with the backups
- * @param isAdopting whether a store that is backed up replaces all that were backed up there
+ * @param path the repository's directory
+ * @param isAdopting whether a store that is backed up replaces all stores backed up there before
  */
 record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
 
-    /** Checks that there is a store, outside of the directory with the backups. */
+    /** Checks that a store exists, and that neither it nor the repository contains the other. */
     void checkSource(Path store) throws IOException {
         StoreAdmin.checkNotInterrupted(fileSystem, store);
         boolean isThere = fileSystem.isDirectory(store);
@@ -62,7 +62,7 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
         }
     }
 
-    /** Opens the directory to read backups. */
+    /** Opens the repository for reading. */
     Directory open() throws IOException {
         if (!fileSystem.isDirectory(path)) {
             throw nothing();
@@ -75,7 +75,7 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
         return directory;
     }
 
-    /** Opens the directory as above, and keeps backups from being deleted until it is closed. */
+    /** Opens the repository for reading, and blocks the deletion of backups until it is closed. */
     Directory openShared() throws IOException {
         Directory directory = open();
         try {
@@ -93,7 +93,10 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
         return new IllegalArgumentException("there are no backups in " + path);
     }
 
-    /** Opens and locks the directory for changes; one with anything else in it is not touched. */
+    /**
+     * Opens and locks the repository for writing. A non-empty directory that is not a repository is
+     * left untouched.
+     */
     Directory openLocked() throws IOException {
         Directory directory = fileSystem.openDirectory(path);
         try {
@@ -112,7 +115,7 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
         }
     }
 
-    /** Returns the hold on the log of a store for these backups. */
+    /** Returns this repository's hold on a store's log. */
     LogHold hold(Path store) throws IOException {
         return new LogHold(fileSystem, store, fileSystem.realPath(path));
     }

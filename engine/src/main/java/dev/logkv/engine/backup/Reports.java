@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Puts what a repository has into the words of the public interface. */
+/** Converts the contents of a repository to the result types of the public API. */
 final class Reports {
 
     private Reports() {}
@@ -52,7 +52,7 @@ final class Reports {
         return new Backup.Listing(backups, spans, damaged(contents));
     }
 
-    /** Returns the backups whose own file cannot be read. */
+    /** Returns the backups whose {@code .backup} file is corrupt. */
     static List<Backup.Problem> damaged(Contents contents) {
         return contents.damaged().entrySet().stream()
                 .map(damaged -> problem(damaged.getValue(), List.of(damaged.getKey())))

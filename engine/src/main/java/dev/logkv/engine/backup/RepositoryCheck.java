@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads every file that backups need, each once. Changes nothing. Engine threads only. */
+/**
+ * Verifies a backup repository by reading each file that its backups need once. It modifies
+ * nothing. Engine threads only.
+ */
 final class RepositoryCheck {
 
     private RepositoryCheck() {}
@@ -31,7 +34,9 @@ final class RepositoryCheck {
         Map<String, LogKVException.Corruption> damage = damage(needs, needs.keySet(), check);
         Contents present = Contents.of(directory);
         SortedMap<String, Need> presentNeeds = Need.ofAll(present.backups());
-        if (!damage.isEmpty()) { // or the file was deleted since, with the last that needed it
+        if (!damage
+                .isEmpty()) { // recheck: the file may have been pruned with the last backup that
+                              // needed it
             damage = damage(presentNeeds, damage.keySet(), check);
         }
         List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));
@@ -55,7 +60,9 @@ final class RepositoryCheck {
                         .toList());
     }
 
-    /** Returns what is wrong with those of some files that are needed, by their names. */
+    /**
+     * Checks those of the named files that are needed, and returns their corruption by file name.
+     */
     private static SortedMap<String, LogKVException.Corruption> damage(
             SortedMap<String, Need> needs, Set<String> names, FileCheck check) throws IOException {
         SortedMap<String, LogKVException.Corruption> damage = new TreeMap<>();
@@ -69,7 +76,7 @@ final class RepositoryCheck {
         return damage;
     }
 
-    /** Returns whether there is a way to restore a backup without some files. */
+    /** Returns whether a backup can be restored without the lost files. */
     private static boolean isSound(Contents contents, StoredBackup backup, Set<String> lost) {
         return RestorePlan.toEndOf(backup, contents).stream()
                 .anyMatch(

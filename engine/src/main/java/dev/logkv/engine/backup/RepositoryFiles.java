@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names of the files in a repository, which say what the files are. What never changes has its
- * length and its checksum in its name; a segment of the log, which grows, has a number that tells
- * it from segments of the same number with another content.
+ * The naming scheme of the files in a repository. An immutable file has its length and checksum in
+ * its name. A log segment can grow, so it has a variant number instead, which distinguishes
+ * segments with the same number but different contents.
  *
  * <pre>
  * 000000000003.backup                  a backup
@@ -32,16 +32,16 @@ final class RepositoryFiles {
         return NumberedName.of(number, BACKUP);
     }
 
-    /** Returns the number of a backup, or nothing for another file. */
+    /** Returns the number in the name of a backup file, or empty for any other file. */
     static OptionalLong backupNumber(String name) {
         return NumberedName.number(name, BACKUP);
     }
 
     /**
-     * Returns the name of a file that never changes.
+     * Returns the repository name of an immutable file.
      *
-     * @param name in the store
-     * @param variant 1, unless another content has the same length and checksum
+     * @param name the file's name in the store
+     * @param variant 1, unless a different file has the same length and checksum
      */
     static String wholeName(String name, long bytes, int checksum, int variant) {
         int dot = name.indexOf('.');
@@ -55,21 +55,21 @@ final class RepositoryFiles {
                 name.substring(dot));
     }
 
-    /** Returns the checksum in the name of a file that never changes. */
+    /** Returns the checksum in the name of an immutable file. */
     static int checksum(String name) {
         return Integer.parseUnsignedInt(name.split("[-.]", -1)[2], 16);
     }
 
     /**
-     * Returns the name of a segment of the log.
+     * Returns the repository name of a log segment.
      *
-     * @param variant 1 for the first with this number
+     * @param variant 1 for the first segment with this number
      */
     static String logName(long number, int variant) {
         return NumberedName.of(number, "-" + variant + ".log");
     }
 
-    /** Returns whether a file is a segment of the log. */
+    /** Returns whether a file is a log segment. */
     static boolean isLog(String name) {
         return name.endsWith(".log");
     }
@@ -88,7 +88,9 @@ final class RepositoryFiles {
         return Long.parseLong(name.substring(0, name.indexOf('-')));
     }
 
-    /** Returns whether a file has the bytes of one of a store, and no meaning without a backup. */
+    /**
+     * Returns whether a file is the copy of a store file, which is useful only as part of a backup.
+     */
     static boolean isStored(String name) {
         return STORED.matcher(name).matches();
     }

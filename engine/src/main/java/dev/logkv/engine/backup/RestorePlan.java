@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store can be restored from: tables that have nothing after the wanted moment, and the log
- * from there on.
+ * The inputs of a point-in-time restore: tables with no operation after the restore point, and the
+ * log from those tables up to that point.
  *
- * @param backup that leads to the moment
+ * @param backup the backup whose history contains the restore point
  * @param version the tables
- * @param files what these need
- * @param log oldest first; the wanted moment is in the last part
- * @param sequence the greatest sequence number that is restored
+ * @param files the files that the version needs
+ * @param log the log, oldest first; the restore point is in the last part
+ * @param sequence the greatest sequence number to restore
  */
 record RestorePlan(
         StoredBackup backup,
@@ -30,14 +30,14 @@ record RestorePlan(
     static final String CHOOSE_LINE = "choose a line with --line (Backup.inLine)";
 
     /**
-     * Returns all ways to restore a moment, at least one. They lead to the same; the first needs
-     * the least of the log.
+     * Returns all plans that reach a restore point; there is at least one. They give the same
+     * result, and the first needs the least log.
      *
-     * @param line of history in which a time or a sequence number is looked for, or {@link
+     * @param line the timeline in which to look up a time or sequence number, or {@link
      *     BackupRepository#ANY_LINE}
-     * @throws IllegalArgumentException if the repository does not have the moment, with the nearest
-     *     ones that it has
-     * @throws LogKVException.Corruption if the backup that leads to the moment cannot be read
+     * @throws IllegalArgumentException if the repository does not cover the point; the message
+     *     names the nearest points that it covers
+     * @throws LogKVException.Corruption if the required backup file is corrupt
      */
     static List<RestorePlan> all(
             Directory repository, Contents contents, RestorePoint point, int line, long nowMillis)
@@ -82,7 +82,7 @@ record RestorePlan(
                 .orElseThrow(() -> new IllegalArgumentException("there is no backup " + number));
     }
 
-    /** Returns all ways to restore a backup. */
+    /** Returns all plans that reach the end of a backup. */
     static List<RestorePlan> toEndOf(StoredBackup backup, Contents contents) {
         List<StoredBackup> until =
                 contents.backups().stream()
@@ -92,7 +92,7 @@ record RestorePlan(
         return endingIn(history, history.parts().size() - 1, backup.sequence());
     }
 
-    /** Looks for a sequence number in the newest history that begins before it. */
+    /** Looks up a sequence number in the newest history that starts at or before it. */
     private static List<RestorePlan> upTo(long sequence, Contents contents, int line) {
         boolean isAnyLine = line == BackupRepository.ANY_LINE;
         newest(contents);
@@ -134,8 +134,8 @@ record RestorePlan(
     }
 
     /**
-     * Returns the ways that end in a part of the log. The parts before it have nothing after the
-     * moment, and so the tables that end before it have nothing either.
+     * Returns the plans that end in a given part of the log. Earlier parts have nothing after the
+     * restore point, so neither do the tables that precede that part.
      */
     static List<RestorePlan> endingIn(History history, int last, long sequence) {
         return history.bases().reversed().stream()
@@ -151,14 +151,16 @@ record RestorePlan(
                 .toList();
     }
 
-    /** Returns the files that are needed. */
+    /** Returns all files that the plan needs. */
     List<StoredFile> allFiles() {
         List<StoredFile> all = new ArrayList<>(files);
         log.forEach(part -> all.add(part.file()));
         return all;
     }
 
-    /** Returns the message for a moment that no backup has, with the nearest ones. */
+    /**
+     * Returns the error message for a restore point that no backup covers, naming the nearest ones.
+     */
     static String missing(String name, @Nullable String earlier, @Nullable String later) {
         List<String> nearest = new ArrayList<>();
         if (earlier != null) {

@@ -1,6 +1,6 @@
 package dev.logkv.engine.backup;
 
-/** Up to where a store is to be restored. */
+/** The point in time to which a store is restored. */
 public sealed interface RestorePoint {
 
     /** The end of the newest backup. */
@@ -9,9 +9,9 @@ public sealed interface RestorePoint {
     /** The end of a backup. */
     record OfBackup(long number) implements RestorePoint {}
 
-    /** The last batch with a time, in milliseconds since the epoch, or an earlier one. */
+    /** The last batch written at or before a time, in milliseconds since the epoch. */
     record AtTime(long millis) implements RestorePoint {}
 
-    /** The last batch without an operation after a sequence number. */
+    /** The last batch that ends at or before a sequence number. */
     record AtSequence(long sequence) implements RestorePoint {}
 }

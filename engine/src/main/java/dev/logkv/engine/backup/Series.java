@@ -8,18 +8,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The backups of one store as its operator sees it, across moves, and across restores and repairs
- * in its place. Each series is pruned on its own, so a copy never pushes out its original.
+ * The backups of one logical store, across moves and across in-place restores and repairs. Each
+ * series is pruned separately, so the backups of a copy never displace those of its original.
  *
- * @param first number of its first backup, which may be deleted
- * @param backups oldest first; at least one
+ * @param first the number of its first backup, which may have been deleted
+ * @param backups its backups, oldest first; at least one
  */
 record Series(long first, List<StoredBackup> backups) {
 
     /**
-     * Returns the series of a repository's backups, oldest first. Format version 1 does not record
-     * them: such a backup belongs to the series that continues its timeline, or else the timeline
-     * is a series.
+     * Groups a repository's backups into series, oldest first. Format version 1 does not record a
+     * series. Such a backup belongs to the series that continues its timeline; if there is none,
+     * the timeline forms its own series.
      */
     static List<Series> all(List<StoredBackup> backups) {
         long adopting = 0;
@@ -51,12 +51,15 @@ record Series(long first, List<StoredBackup> backups) {
         return backups.getLast();
     }
 
-    /** Returns where the store was at its newest backup. */
+    /** Returns the store's location at its newest backup. */
     Location location() {
         return newest().lineage().location();
     }
 
-    /** Returns the number of the oldest backup that a prune keeps, or 0 if there are too few. */
+    /**
+     * Returns the number of the oldest backup that pruning keeps, or 0 if there are fewer than
+     * {@code keep}.
+     */
     long oldestKept(int keep) {
         List<StoredBackup> counted = backups.stream().filter(backup -> !backup.isExtra()).toList();
         return counted.size() < keep ? 0 : counted.get(counted.size() - keep).number();

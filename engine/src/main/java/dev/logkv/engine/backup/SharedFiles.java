@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * Compares the files of a backup with those of its store, ahead of the next backup. This writes
+ * Compares a backup's files with those of its store, in preparation for the next backup. It writes
  * nothing, so a {@link LogTail} can keep copying the log meanwhile. Engine threads only, with the
  * repository locked.
  */

@@ -23,8 +23,9 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Makes a store of what is in a repository. Everything that is needed is read and compared before
- * the store has a file, and the manifest comes last. Engine threads only.
+ * Executes a {@link RestorePlan} by copying its files from the repository into a new store. All
+ * files must have been verified before the first one is copied, and the manifest is written last.
+ * Engine threads only.
  */
 final class StoreRestore {
 
@@ -42,8 +43,10 @@ final class StoreRestore {
     private final FileCopier copier;
 
     /**
-     * @param plan whose files were {@linkplain FileCheck#soundOf found good}
-     * @param feeds names of the feeds that are marked as lost in the store
+     * Prepares a restore.
+     *
+     * @param plan a plan whose files were {@linkplain FileCheck#soundOf verified}
+     * @param feeds the names of the feeds to mark as lost in the new store
      */
     StoreRestore(
             FileSystem fileSystem,
@@ -60,7 +63,7 @@ final class StoreRestore {
         this.copier = copier;
     }
 
-    /** Returns how much has to pass to check the files of a plan, or to copy them. */
+    /** Returns the number of bytes to read in order to verify or copy the files of a plan. */
     static long bytes(RestorePlan plan) {
         return plan.allFiles().stream().mapToLong(StoredFile::bytes).sum();
     }
@@ -68,16 +71,16 @@ final class StoreRestore {
     /**
      * Restores the store.
      *
-     * @param target does not exist, or is empty
-     * @param branch new id of the store's branch
-     * @param last done when the store is there; if it fails, all of it has
-     * @return where its log ends
+     * @param target a directory that is empty or does not exist
+     * @param branch the branch id of the new store
+     * @param last runs once the store is complete; if it fails, the whole restore fails
+     * @return the end of the new store's log
      */
     LogEnd run(Path target, UUID branch, Last last) throws IOException {
         boolean isNew = !fileSystem.isDirectory(target);
         LogEnd end = end();
         try (Directory directory = fileSystem.openDirectory(target)) {
-            checkEmpty(directory); // before there is a lock file
+            checkEmpty(directory); // before the lock file is created
             directory.lock();
             checkEmpty(directory);
             deleteAll(directory);
@@ -100,7 +103,7 @@ final class StoreRestore {
         return end;
     }
 
-    /** Checks that a directory is empty, or has what an interrupted restore has left. */
+    /** Checks that a directory is empty, or contains only an interrupted restore. */
     static void checkEmpty(Directory directory) throws IOException {
         if (!directory.isEmpty() && !StoredManifest.isRestoring(directory)) {
             throw new IllegalArgumentException(
@@ -116,7 +119,7 @@ final class StoreRestore {
         cleanup.finish();
     }
 
-    /** Finds the wanted batch in the last part of the log. */
+    /** Finds the restore point in the last part of the log. */
     private LogEnd end() throws IOException {
         StoredPart last = plan.log().getLast();
         try (StoreFile file = repository.open(last.file().name());
@@ -198,7 +201,7 @@ final class StoreRestore {
         }
     }
 
-    /** Returns how long a file is in the store: a segment of the log has room after its end. */
+    /** Returns a file's size in the store; a log segment is extended to its full capacity. */
     private long bytesInStore(StoredFile stored) throws IOException {
         if (!RepositoryFiles.isLog(stored.name())) {
             return stored.bytes();

@@ -14,22 +14,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a repository knows about one backup: the state of a store at one moment.
+ * The metadata of one backup, as stored in its {@code .backup} file: the state of a store at one
+ * point in time.
  *
- * @param number of the backup; the first is 1
- * @param storeId of the store
- * @param hashSeed of the hash of keys in its tables
- * @param madeMillis when it was made, or its log copied last, in milliseconds since the epoch
- * @param heldBytes how much of its log the store keeps for the next backup, at most; a restored one
- *     goes on with that
- * @param version the tables, where the log begins, and the branch, which is another one after a
- *     restore
- * @param files the tables, and the segments with values that these point to
- * @param parts of the log, oldest first, at least one. Those before {@link Version#log} are in the
- *     tables already; they join this backup to earlier ones
+ * @param number the backup's number, starting at 1
+ * @param storeId the store id
+ * @param hashSeed the seed of the key hash in its tables
+ * @param madeMillis when it was made or its log was last copied, in milliseconds since the epoch
+ * @param heldBytes the limit on the log that the store retains for the next backup; a restored
+ *     store inherits it
+ * @param version the tables, the start of the log, and the branch id, which a restore changes
+ * @param files the tables, and the segments that their value pointers refer to
+ * @param parts the log, oldest first; at least one part. Parts before {@link Version#log} are
+ *     already flushed, and only connect this backup to earlier ones
  * @param lineage how it relates to earlier backups
- * @param isExtra whether a bulk load or a gap in the log forced it; a prune does not count it
- * @param feeds names of the store's feeds, see {@link LostFeeds}
+ * @param isExtra whether a bulk load or a gap in the log caused it; pruning does not count it
+ * @param feeds the names of the store's feeds; see {@link LostFeeds}
  */
 record StoredBackup(
         long number,
@@ -54,17 +54,17 @@ record StoredBackup(
         return new Timeline.Key(storeId, version.branch(), lineage.fork().number());
     }
 
-    /** Returns whether a store has the id and the branch of this backup. */
+    /** Returns whether a store has the same store id and branch as this backup. */
     boolean isOf(StoredState state) {
         return storeId.equals(state.storeId()) && version.branch().equals(state.branch());
     }
 
-    /** Returns the parts that are not in the tables. */
+    /** Returns the parts that are not yet flushed to the tables. */
     List<StoredPart> log() {
         return parts.stream().filter(part -> part.number() >= version.log().number()).toList();
     }
 
-    /** Returns this backup with another log, which begins in the same way. */
+    /** Returns a copy of this backup with other log parts, timestamp and feed names. */
     StoredBackup with(List<StoredPart> longer, long millis, List<String> feedNames) {
         return new StoredBackup(
                 number, storeId, hashSeed, millis, heldBytes, version, files, longer, lineage,
@@ -88,8 +88,8 @@ record StoredBackup(
     }
 
     /**
-     * Returns this backup without the parts before the first one whose file is among some. Those
-     * that are not in the tables stay.
+     * Returns this backup without the leading flushed parts whose files are not in {@code names}.
+     * Unflushed parts are always kept.
      */
     StoredBackup fromFirstOf(Set<String> names) {
         int first = 0;
@@ -100,14 +100,17 @@ record StoredBackup(
         return with(parts.subList(first, parts.size()), madeMillis, feeds);
     }
 
-    /** Returns the names of all files that this backup has, also to be joined to earlier ones. */
+    /**
+     * Returns the names of all referenced files, including the parts that connect to earlier
+     * backups.
+     */
     Set<String> allNames() {
         return Stream.concat(files.stream(), parts.stream().map(StoredPart::file))
                 .map(StoredFile::name)
                 .collect(Collectors.toSet());
     }
 
-    /** Returns where the log of the store goes on after this backup. */
+    /** Returns the position at which the store's log continues after this backup. */
     LogPosition end() {
         StoredPart last = parts.getLast();
         return new LogPosition(last.number(), last.file().bytes(), last.nextSequence());
@@ -123,7 +126,10 @@ record StoredBackup(
         return parts.getLast().lastMillis();
     }
 
-    /** Returns up to when it is known what was written. A checkpoint's source may have gone on. */
+    /**
+     * Returns the time up to which the backup is known to contain all writes. For an unmodified
+     * checkpoint this is its last batch, because its source may have been written to since.
+     */
     long knownMillis() {
         return isUnchangedCheckpoint() ? lastMillis() : Math.max(madeMillis, lastMillis());
     }
@@ -133,19 +139,19 @@ record StoredBackup(
         return StoreIds.isUnchangedCheckpoint(version.branch(), sequence() + 1);
     }
 
-    /** Returns the files that the store is restored from, as it was at the end of this backup. */
+    /** Returns the files needed to restore the state at the end of this backup. */
     List<StoredFile> allFiles() {
         List<StoredFile> all = new ArrayList<>(files);
         log().forEach(part -> all.add(part.file()));
         return all;
     }
 
-    /** Returns how long these are, shared with other backups or not. */
+    /** Returns the total size of {@link #allFiles}, including files shared with other backups. */
     long bytes() {
         return allFiles().stream().mapToLong(StoredFile::bytes).sum();
     }
 
-    /** Returns how much of the repository this backup names, also to be joined to earlier ones. */
+    /** Returns the total referenced size of the files in {@link #allNames}. */
     long namedBytes() {
         Map<String, Long> named = new HashMap<>();
         files.forEach(file -> named.merge(file.name(), file.bytes(), Math::max));

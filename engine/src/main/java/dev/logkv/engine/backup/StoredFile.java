@@ -1,11 +1,11 @@
 package dev.logkv.engine.backup;
 
 /**
- * A file of a store as a repository has it. A segment of the log goes on to grow there, so only its
- * first bytes count.
+ * A backup's reference to a file in the repository. A log segment may keep growing there, so the
+ * reference covers a prefix of the file.
  *
- * @param name in the repository, see {@link RepositoryFiles}
- * @param bytes how many of its first bytes count; all, unless it is a segment of the log
- * @param checksum CRC32C of these
+ * @param name the name in the repository; see {@link RepositoryFiles}
+ * @param bytes the length of the prefix; the whole file unless it is a log segment
+ * @param checksum the CRC32C of the prefix
  */
 record StoredFile(String name, long bytes, int checksum) {}

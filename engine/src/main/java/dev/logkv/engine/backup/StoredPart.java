@@ -3,14 +3,14 @@ package dev.logkv.engine.backup;
 import dev.logkv.engine.log.LogAnchor;
 
 /**
- * A segment of the log as a repository has it, from its beginning up to one of its records.
+ * A part of a backup's log: a prefix of one segment that ends at a record boundary.
  *
- * @param file what has its bytes
- * @param begin what its header says about its place in the log
- * @param createdMillis when the segment was begun
- * @param lastChecksum of its last record, or of the header if it has none
- * @param nextSequence sequence number of the operation after it
- * @param lastMillis time of its last record
+ * @param file the file that contains its bytes
+ * @param begin its position in the log, from the segment header
+ * @param createdMillis when the segment was started
+ * @param lastChecksum the checksum of its last record, or of the header if it has none
+ * @param nextSequence the sequence number of the first operation after it
+ * @param lastMillis the time of its last record
  */
 record StoredPart(
         StoredFile file,
@@ -24,7 +24,7 @@ record StoredPart(
         return begin.number();
     }
 
-    /** Returns whether the log goes on here after another part, without a gap. */
+    /** Returns whether this part follows another without a gap. */
     boolean continues(StoredPart before) {
         return before.number() < number()
                 && begin.previousNumber() == before.number()
@@ -33,7 +33,7 @@ record StoredPart(
                 && begin.firstSequence() == before.nextSequence;
     }
 
-    /** Returns whether another part is this one, or its beginning. */
+    /** Returns whether another part is a prefix of this one, or equal to it. */
     boolean covers(StoredPart other) {
         return file.name().equals(other.file.name()) && file.bytes() >= other.file.bytes();
     }

@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Deletes from a repository what is of no use. The file of a backup goes before those that it
- * needs, so a crash leaves whole backups, and files that the next sweep finds. Engine threads only,
- * with the repository locked.
+ * Prunes old backups and deletes unreferenced files from a repository. A {@code .backup} file is
+ * deleted before the files that it references. A crash therefore leaves only complete backups, plus
+ * garbage that the next sweep deletes. Engine threads only, with the repository locked.
  */
 final class Sweep {
 
     private Sweep() {}
 
     /**
-     * Checks that a directory has backups, or nothing.
+     * Checks that a directory is empty or is a repository.
      *
-     * @throws IllegalArgumentException if it has anything else
+     * @throws IllegalArgumentException if it is neither
      */
     static void checkOwn(Directory directory) throws IOException {
         List<String> names = directory.list();
@@ -35,7 +35,9 @@ final class Sweep {
         }
     }
 
-    /** Deletes what an interrupted backup has not finished, and returns what is there. */
+    /**
+     * Deletes the temporary files of an interrupted backup, and returns the repository's contents.
+     */
     static Contents unfinished(Directory directory) throws IOException {
         for (String name : directory.list()) {
             if (RepositoryFiles.isUnfinished(name) && RepositoryFiles.isOwn(name)) {
@@ -46,8 +48,8 @@ final class Sweep {
     }
 
     /**
-     * Deletes the files that no backup needs, unless a restore is running. One that begins later
-     * needs none of them.
+     * Deletes the files that no backup needs, unless a restore is running. A restore that starts
+     * later needs none of them.
      */
     static void unneeded(Directory directory) throws IOException {
         Directory.Exclusion exclusion = directory.exclude();
@@ -58,8 +60,8 @@ final class Sweep {
     }
 
     /**
-     * Returns how long the deleted files were. Does nothing while a backup cannot be read, because
-     * what that one needs is unknown.
+     * Deletes unneeded files and returns their total size. Does nothing while any backup file is
+     * corrupt, because that backup's needs are unknown.
      */
     private static long deleteUnneeded(Directory directory) throws IOException {
         Contents contents = Contents.of(directory);
@@ -68,15 +70,15 @@ final class Sweep {
         }
         Set<String> named = new HashSet<>();
         contents.backups().forEach(backup -> named.addAll(backup.allNames()));
-        long bytes = deleteAllBut(named, directory); // a full device has room after that
+        long bytes = deleteAllBut(named, directory); // first, to free space on a full disk
         return bytes + deleteAllBut(separate(contents, directory), directory);
     }
 
     /**
-     * Takes out of backups what joined them to others that are gone. Otherwise they would name
-     * files that are deleted, and later perhaps others of the same name.
+     * Rewrites backups to remove the parts that connected them to deleted ones. Otherwise they
+     * would reference deleted files, whose names may later be reused.
      *
-     * @return the names of the files that are needed
+     * @return the names of the files that are still needed
      */
     private static Set<String> separate(Contents contents, Directory directory) throws IOException {
         Set<String> needed = new HashSet<>(Need.ofAll(contents.backups()).keySet());
@@ -104,8 +106,8 @@ final class Sweep {
     }
 
     /**
-     * Deletes all but the newest backups of each series, and what only the others needed. Deletes
-     * nothing while a restore is running.
+     * Deletes all but the newest {@code keep} backups of each series, and the files that only the
+     * deleted ones needed. Deletes nothing while a restore is running.
      */
     static Backup.Pruned prune(Directory directory, int keep) throws IOException {
         List<Long> expired = expired(Contents.of(directory), keep);
@@ -121,7 +123,10 @@ final class Sweep {
         return new Backup.Pruned(expired.size(), deleteUnneeded(directory));
     }
 
-    /** A backup that cannot be read is not among those that are kept, but goes only when older. */
+    /**
+     * A corrupt backup does not count toward {@code keep}, and expires only once it is older than
+     * the kept ones.
+     */
     private static List<Long> expired(Contents contents, int keep) {
         Set<Long> expired = new TreeSet<>();
         for (Series series : Series.all(contents.backups())) {

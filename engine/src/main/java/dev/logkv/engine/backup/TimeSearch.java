@@ -10,10 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Finds the timeline and the batch that a store was at, at some time. Engine threads only. */
+/**
+ * Resolves the target time of a point-in-time restore to a timeline and a batch. Engine threads
+ * only.
+ */
 final class TimeSearch {
 
-    /** How many sequence numbers the refusal of an ambiguous time lists. */
+    /** The maximum number of sequence numbers listed in the error for an ambiguous time. */
     private static final int CROSSINGS_MAX = 8;
 
     private final Directory repository;
@@ -24,7 +27,9 @@ final class TimeSearch {
     private record Candidate(Timeline timeline, Bounds bounds) {}
 
     /**
-     * @param millis the wanted time
+     * Creates a search.
+     *
+     * @param millis the target time
      */
     TimeSearch(Directory repository, Contents contents, long millis, long nowMillis) {
         this.repository = repository;
@@ -34,10 +39,10 @@ final class TimeSearch {
     }
 
     /**
-     * Returns all ways to restore the state at that time.
+     * Returns all plans that restore the state at the target time.
      *
-     * @param line of history, or {@link BackupRepository#ANY_LINE}
-     * @throws IllegalArgumentException if the backups do not have that state, or it is ambiguous
+     * @param line the timeline's number, or {@link BackupRepository#ANY_LINE}
+     * @throws IllegalArgumentException if the backups do not cover that time, or it is ambiguous
      */
     List<RestorePlan> plans(int line) throws IOException {
         RestorePlan.newest(contents);
@@ -54,7 +59,9 @@ final class TimeSearch {
         return RestorePlan.endingIn(state.history(), last, state.after());
     }
 
-    /** A timeline includes what it has inherited, but not the time that its restore has undone. */
+    /**
+     * A timeline includes its inherited history, but not the period that its restore rolled back.
+     */
     private Reading in(Timeline timeline) throws IOException {
         Candidate candidate = candidate(timeline);
         Reading state = stateOf(candidate, List.of());
@@ -108,7 +115,7 @@ final class TimeSearch {
         return new Candidate(timeline, readings.bounds(nowMillis));
     }
 
-    /** Returns whether a timeline is known to have begun by the wanted time. */
+    /** Returns whether a timeline is known to have started by the target time. */
     private boolean existed(Candidate candidate) {
         Lineage.Fork fork = candidate.timeline.fork();
         Reading last = candidate.bounds.last();
@@ -122,7 +129,7 @@ final class TimeSearch {
         return candidate.bounds.next() != null;
     }
 
-    /** Returns whether the time lies between the state that was restored and that restore. */
+    /** Returns whether the target time is in the period that the timeline's restore rolled back. */
     private boolean isUndone(Candidate candidate) {
         Lineage.Fork fork = candidate.timeline.fork();
         Reading last = candidate.bounds.last();

@@ -8,21 +8,22 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The backups of one line of history, in which a sequence number has one meaning. A store begins
- * another timeline when it is restored, repaired, or replaced by an older copy of its files.
+ * The backups of one linear history of a store, in which each sequence number has one meaning. A
+ * store starts a new timeline when it is restored, repaired, or replaced by an older copy of its
+ * files. The public API calls a timeline a line.
  *
- * @param line its number in the public API, from 1
- * @param fork where it begins
- * @param backups oldest first; at least one
+ * @param line its number in the public API, starting at 1
+ * @param fork its start
+ * @param backups its backups, oldest first; at least one
  */
 record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
 
-    /** What the backups of one timeline have in common. */
+    /** The identity that all backups of one timeline share. */
     record Key(UUID storeId, UUID branch, long fork) {}
 
     /**
-     * Returns the timelines of a repository's backups, ordered by their first backups. Those that
-     * have format version 1 only take the lowest free numbers.
+     * Groups a repository's backups into timelines, ordered by their first backups. Timelines with
+     * only format version 1 backups get the lowest free numbers.
      */
     static List<Timeline> all(List<StoredBackup> backups) {
         Map<Key, Integer> lines = new HashMap<>();

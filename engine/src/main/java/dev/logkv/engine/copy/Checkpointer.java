@@ -27,13 +27,12 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * Copies a store while it is written to. Tables, large values and all segments of the log but the
- * newest never change, so the copy has the same files under a second name, where that is possible.
- * The newest segment is copied up to where the log ends at that moment, and the manifest is written
- * anew.
+ * Creates checkpoints of an open store while writes continue. Tables, value segments and sealed log
+ * segments are immutable, so they are hard-linked where possible. The active segment is copied up
+ * to the current end of the log, and a new manifest is written.
  *
- * <p>The log is forced first. If it was not, a loss of power could take the end of the original and
- * not that of the copy, and both would go on with the same sequence numbers.
+ * <p>The log is synced first. Otherwise a power failure could lose the tail of the original but not
+ * that of the checkpoint, and the two would use the same sequence numbers for different writes.
  */
 public final class Checkpointer {
 
@@ -49,10 +48,12 @@ public final class Checkpointer {
     private final GroupCommit groupCommit;
 
     /**
-     * @param storeId of the store, which the copy has too
-     * @param hashSeed of the hash of keys in its tables
-     * @param clock tells when a log was begun that has nothing yet
-     * @param random for the branches that the copies are
+     * Creates the checkpointer of a store.
+     *
+     * @param storeId the store id, which its checkpoints share
+     * @param hashSeed the seed of the key hash in its tables
+     * @param clock provides the creation time of a log that is still empty
+     * @param random generates the branch ids of checkpoints
      */
     public Checkpointer(
             FileSystem fileSystem,
@@ -78,8 +79,8 @@ public final class Checkpointer {
     }
 
     /**
-     * Takes the present state and makes it durable. On the caller's thread, which closes what this
-     * returns after {@link #copy}.
+     * Pins the current state and makes it durable. Runs on the caller's thread, which must close
+     * the result after {@link #copy}.
      */
     public PinnedState begin() {
         long began = System.nanoTime();
@@ -93,7 +94,7 @@ public final class Checkpointer {
         }
     }
 
-    /** The state of the store that is copied. Its files stay until this is closed. */
+    /** The state being checkpointed. Its files are not deleted until it is closed. */
     public record PinnedState(ReadState state, WritePath.End end, long beganNanos, long syncNanos)
             implements AutoCloseable {
 
@@ -104,9 +105,9 @@ public final class Checkpointer {
     }
 
     /**
-     * Copies the store; durable when this returns. Engine threads only; one at a time.
+     * Writes a checkpoint, which is durable on return. Engine threads only; calls are serialized.
      *
-     * @param target does not exist, or is empty
+     * @param target a directory that is empty or does not exist
      */
     public synchronized Checkpoint copy(PinnedState pinned, Path target) throws IOException {
         health.checkOpen();
@@ -133,13 +134,13 @@ public final class Checkpointer {
                                 made.add(file);
                             }
                         },
-                        () -> {}); // the view is pinned
+                        () -> {}); // the view is pinned, so no file can be recycled
         return checkpoint(target, end, copies, pinned.beganNanos(), pinned.syncNanos());
     }
 
     /**
-     * Copies the present state of a store that is only read here. Another process may be writing to
-     * it. As above.
+     * Like {@link #copy}, for a read-only store. It checkpoints the current state of the files,
+     * which another process may be writing.
      */
     public synchronized Checkpoint copyStored(Path target) throws IOException {
         health.checkOpen();
@@ -177,12 +178,12 @@ public final class Checkpointer {
     }
 
     private static MemorySegment bytes(StoredState.LogPart part, Arena arena) throws IOException {
-        return part.usedBytes() == SegmentHeader.BYTES // which may be in no file yet
+        return part.usedBytes() == SegmentHeader.BYTES // the header may not be on disk yet
                 ? MemorySegment.ofArray(part.header().toBytes())
                 : part.file().map(part.usedBytes(), false, arena);
     }
 
-    /** Returns what tells the open store from all others, its copies too. */
+    /** Returns the id that distinguishes this store from all others, including its checkpoints. */
     public UUID id() {
         UUID branch = state.view().version().branch();
         return branch.equals(Version.TRUNK) ? storeId : branch;
@@ -203,8 +204,8 @@ public final class Checkpointer {
                 Duration.ofNanos(syncNanos + copies.forceNanos()));
     }
 
-    /** Waits until nothing is copied any more. When the store is closed for everybody else. */
+    /** Waits for a checkpoint in progress to end. Called after the store has been marked closed. */
     public synchronized void close() {
-        // whoever copies has found out and is done
+        // acquiring the monitor is the wait
     }
 }

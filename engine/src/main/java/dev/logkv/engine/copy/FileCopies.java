@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives another directory files that never change any more: under a second name if that is
- * possible, and else as copies. Engine threads only.
+ * Hard-links immutable files into another directory, or copies them where that is not possible.
+ * Engine threads only.
  */
 final class FileCopies {
 
@@ -28,7 +28,7 @@ final class FileCopies {
     private long copiedBytes;
     private long forceNanos;
 
-    /** Makes something durable. */
+    /** An fsync of a file or directory. */
     @FunctionalInterface
     interface Force {
         void run() throws IOException;
@@ -39,7 +39,7 @@ final class FileCopies {
         this.target = target;
     }
 
-    /** Returns the names of all files of a version that never change. */
+    /** Returns the names of a version's tables and value log segments. */
     static List<String> namesOf(Version version) {
         List<String> names = new ArrayList<>();
         for (Run run : version.runs()) {
@@ -56,7 +56,8 @@ final class FileCopies {
     /**
      * Links or copies a file.
      *
-     * @param file of the source; another process may have deleted it since it was opened
+     * @param file a file in the source directory; another process may have deleted it since it was
+     *     opened
      */
     void add(StoreFile file) throws IOException {
         if (link(file.name())) {
@@ -94,19 +95,19 @@ final class FileCopies {
         }
     }
 
-    /** Says that something was copied in another way. */
+    /** Counts bytes that the caller copied itself. */
     void copied(long bytes) {
         copiedBytes += bytes;
     }
 
-    /** Makes something of the copy durable, and adds to the time that this takes. */
+    /** Runs an fsync and adds its duration to {@link #forceNanos()}. */
     void force(Force force) throws IOException {
         long began = System.nanoTime();
         force.run();
         forceNanos += System.nanoTime() - began;
     }
 
-    /** Returns how long the device needed to make the copy durable. */
+    /** Returns the total time spent in fsync. */
     long forceNanos() {
         return forceNanos;
     }

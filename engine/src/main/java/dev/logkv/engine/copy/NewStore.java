@@ -19,16 +19,16 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The copy of a store, in a directory of its own. The manifest comes last: until then there is no
- * store in the directory, and if anything fails, there is nothing. Engine threads only.
+ * Writes a checkpoint into a new directory. The manifest is written last, so the directory is not a
+ * store until it is complete. On failure, the files are deleted. Engine threads only.
  */
 final class NewStore {
 
     /**
-     * What is copied.
+     * The state to copy.
      *
-     * @param sealed the names of all segments of the log but the last
-     * @param last the segment that the log ends in
+     * @param sealed the names of all log segments but the last
+     * @param last the segment in which the log ends
      */
     record Content(
             UUID storeId,
@@ -38,21 +38,21 @@ final class NewStore {
             SegmentCopy last,
             LogEnd end) {
 
-        /** Returns the names of all files that never change any more. */
+        /** Returns the names of all immutable files. */
         private Set<String> fixed() {
             Set<String> names = new LinkedHashSet<>(FileCopies.namesOf(version));
-            names.addAll(sealed); // tables may point into some of these
+            names.addAll(sealed); // may already be present as targets of value pointers
             return names;
         }
     }
 
-    /** Copies a file that never changes any more. */
+    /** Links or copies one immutable file. */
     @FunctionalInterface
     interface Fixed {
         void copy(String name, FileCopies copies) throws IOException;
     }
 
-    /** Throws if what was copied may be wrong. */
+    /** Throws if the copied data may be invalid. */
     @FunctionalInterface
     interface Check {
         void run() throws IOException;
@@ -69,13 +69,13 @@ final class NewStore {
     }
 
     /**
-     * Copies a store; durable when this returns.
+     * Copies a store. The copy is durable on return.
      *
-     * @param path does not exist, or is empty
-     * @param branch which copy it is
-     * @param fixed is called for each of these files
-     * @param check is called after all files are copied, before the manifest is written
-     * @return what was linked and copied
+     * @param path a directory that is empty or does not exist
+     * @param branch the branch id of the copy
+     * @param fixed called for each immutable file
+     * @param check called after all files are copied, before the manifest is written
+     * @return the counts of linked and copied bytes
      */
     static FileCopies make(
             FileSystem fileSystem,
@@ -88,7 +88,7 @@ final class NewStore {
             throws IOException {
         checkApart(fileSystem, source, path);
         try (Directory target = fileSystem.openDirectory(path, source)) {
-            checkEmpty(target); // before there is a lock file
+            checkEmpty(target); // before the lock file is created
             target.lock();
             checkEmpty(target);
             NewStore store = new NewStore(source, target);
@@ -146,7 +146,10 @@ final class NewStore {
         }
     }
 
-    /** The log is copied now, or when the copy is opened. That must not take the last space. */
+    /**
+     * Checks for ample space for the log, which is copied either now or when the checkpoint is
+     * opened.
+     */
     private void checkSpace(Content content) throws IOException {
         long needed = (content.sealed().size() + 1) * content.last().header().capacity();
         long free = target.freeBytes();

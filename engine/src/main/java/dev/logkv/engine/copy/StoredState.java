@@ -31,23 +31,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as it was at one moment, read from its files, whoever may be writing to it. All of it is
- * durable in the store too: the log was forced up to where it ends here, or ends where it says that
- * it was.
+ * A consistent point-in-time state of a store, read from its files while any process may be writing
+ * to it. The state is also durable in the store: the log is synced up to the state's end, or its
+ * own records prove that it was.
  *
- * <p>Every file of it stays open until this is closed. So it can be read even when the store has
- * deleted it. Engine threads only.
+ * <p>All files stay open until this object is closed, so they remain readable if the store deletes
+ * them. Engine threads only.
  */
 public final class StoredState implements AutoCloseable {
 
     /**
-     * A segment of the log, up to where it counts.
+     * A prefix of a log segment that ends at a record boundary.
      *
-     * @param usedBytes where its last record ends
-     * @param lastChecksum of that record, or of the header if there is none
-     * @param nextSequence sequence number of the operation after it
-     * @param lastMillis when that record was appended, or a little later
-     * @param file open; its capacity is what the header says
+     * @param usedBytes the end offset of its last record
+     * @param lastChecksum the checksum of that record, or of the header if there is none
+     * @param nextSequence the sequence number of the first operation after it
+     * @param lastMillis when that record was appended, or slightly later
+     * @param file the open segment, whose capacity is given by the header
      */
     public record LogPart(
             SegmentHeader header,
@@ -64,7 +64,7 @@ public final class StoredState implements AutoCloseable {
     private final List<LogPart> kept = new ArrayList<>();
     private long forceNanos;
 
-    /** Why a file of the log could not be forced. */
+    /** The error from syncing a log segment, or null. */
     private @Nullable IOException refusal;
 
     private StoredState(Directory directory, StoredManifest manifest) {
@@ -73,11 +73,11 @@ public final class StoredState implements AutoCloseable {
     }
 
     /**
-     * Takes the present state of a store.
+     * Captures the current state of a store.
      *
-     * @param nowMillis the time, when a log was begun that has nothing yet
+     * @param nowMillis the current time, used as the creation time of a log that is still empty
      * @throws IOException if there is {@linkplain FileFailure#isMissing no store}
-     * @throws LogKVException.Corruption if its manifest or its log is damaged, or a file is missing
+     * @throws LogKVException.Corruption if the manifest or the log is corrupt, or a file is missing
      */
     public static StoredState open(FileSystem fileSystem, Path store, long nowMillis)
             throws IOException {
@@ -140,7 +140,7 @@ public final class StoredState implements AutoCloseable {
         }
     }
 
-    /** Returns whether all that was read is durable now. */
+    /** Syncs the parts, and returns whether that succeeded for all of them. */
     private boolean force(List<LogFollower.Part> parts) throws IOException {
         boolean isForced = true;
         long began = System.nanoTime();
@@ -168,8 +168,8 @@ public final class StoredState implements AutoCloseable {
     }
 
     /**
-     * Returns what the log itself says to be durable. That is all of a store that was closed. Some
-     * media that are only read, such as SquashFS, refuse to force a file.
+     * Returns the parts that the log itself proves durable, which is the whole log of a closed
+     * store. This is the fallback for read-only media such as SquashFS, which reject fsync.
      */
     private List<LogFollower.Part> durable(LogFollower follower) throws IOException {
         List<LogFollower.Part> durable = follower.durableParts();
@@ -179,7 +179,7 @@ public final class StoredState implements AutoCloseable {
         return durable;
     }
 
-    /** Each header says where the segment before it ends. */
+    /** Walks back through the retained segments; each header records where its predecessor ends. */
     private void addKept() throws IOException {
         LogAnchor next = manifest.version().log();
         long nextMillis = log.getFirst().header().createdMillis();
@@ -214,7 +214,7 @@ public final class StoredState implements AutoCloseable {
         }
     }
 
-    /** Nothing is done with the records here. */
+    /** A sink that ignores all records. */
     private static final class Unwanted implements LogSink {
 
         @Override
@@ -228,36 +228,36 @@ public final class StoredState implements AutoCloseable {
         return manifest.storeId();
     }
 
-    /** Checks that it is a certain store, see {@link StoredManifest#checkStore}. */
+    /** Checks the store's identity; see {@link StoredManifest#checkStore}. */
     void checkStore(UUID storeId, long hashSeed, UUID branch) {
         manifest.checkStore(storeId, hashSeed, branch);
     }
 
-    /** Returns which copy of a store it is, or {@link Version#TRUNK}. */
+    /** Returns the branch id of a checkpoint or restored store, otherwise {@link Version#TRUNK}. */
     public UUID branch() {
         return version().branch();
     }
 
-    /** Returns the seed of the hash of keys in all tables. */
+    /** Returns the seed of the key hash in all tables. */
     public long hashSeed() {
         return manifest.hashSeed();
     }
 
     /**
-     * Returns the tables, the segments with values that these point to, and where the log begins.
+     * Returns the version: the tables, the segments that they point into, and the start of the log.
      */
     public Version version() {
         return manifest.version();
     }
 
-    /** Returns the log from where it begins to where this state ends, oldest first. */
+    /** Returns the log from its start to the end of this state, oldest first. */
     public List<LogPart> log() {
         return List.copyOf(log);
     }
 
     /**
-     * Returns older segments that are still there, without a gap up to the beginning of the log,
-     * oldest first. What is in them is in tables, too.
+     * Returns the flushed segments that still exist and lead up to the start of the log without a
+     * gap, oldest first.
      */
     public List<LogPart> kept() {
         return List.copyOf(kept);
@@ -268,7 +268,7 @@ public final class StoredState implements AutoCloseable {
         return forceNanos;
     }
 
-    /** Returns the directory of the store, to be read only. */
+    /** Returns the store's directory, opened for reading. */
     Directory directory() {
         return directory;
     }
@@ -283,9 +283,7 @@ public final class StoredState implements AutoCloseable {
         return log.getLast().lastMillis();
     }
 
-    /**
-     * Returns a table, or a segment with values, of {@link #version}. It stays open: do not close.
-     */
+    /** Returns a table or value log segment of {@link #version}. The caller must not close it. */
     public StoreFile file(String name) {
         StoreFile file = files.get(name);
         if (file == null) {

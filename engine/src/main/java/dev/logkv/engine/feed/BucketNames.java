@@ -14,13 +14,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of buckets at the place in the log that is being read. That lies behind the present:
- * buckets may have been dropped since, and then only the log still knows their names. For one
- * thread.
+ * Maps bucket ids to names as of a feed's position in the log. That position lags behind the store,
+ * so a bucket may have been dropped since. Its name is then found by looking ahead in the log for
+ * the drop. Not thread-safe.
  */
 final class BucketNames {
 
-    /** Opens a second reader. */
+    /** Opens a second log reader for looking ahead. */
     @FunctionalInterface
     interface Ahead {
         BatchReader open(LogPosition from) throws IOException;
@@ -28,7 +28,7 @@ final class BucketNames {
 
     private final Map<Integer, String> names = new HashMap<>();
 
-    /** What is still written to these came after the drop, and is nowhere. */
+    /** Dropped buckets. Any later write to them came after the drop and is ignored. */
     private final Set<Integer> dropped = new HashSet<>();
 
     private final long knownSequence;
@@ -37,9 +37,11 @@ final class BucketNames {
     private boolean hasLookedAhead;
 
     /**
-     * @param known the buckets that there are, by their ids
-     * @param knownSequence sequence number up to which that is so
-     * @param afterSequence of the last operation before the feed, not greater
+     * Creates the mapping.
+     *
+     * @param known the names of the existing buckets, by id
+     * @param knownSequence the sequence number at which {@code known} was read
+     * @param afterSequence the last sequence number before the feed, at most {@code knownSequence}
      */
     BucketNames(Map<Integer, String> known, long knownSequence, long afterSequence, Ahead ahead) {
         this.names.putAll(known);
@@ -50,10 +52,10 @@ final class BucketNames {
     }
 
     /**
-     * Finds out the names for a batch. False if that is not possible yet: a bucket was dropped, and
-     * the drop is not durable.
+     * Resolves the bucket names of a batch. Returns false if that is not possible yet, because a
+     * bucket was dropped and the drop is not durable.
      *
-     * @param from where the batch begins, or an earlier place that is still there
+     * @param from the start of the batch, or an earlier position that is still in the log
      */
     boolean prepare(BatchReader batch, LogPosition from) throws IOException {
         if (hasLookedAhead) {
@@ -69,12 +71,12 @@ final class BucketNames {
         return true;
     }
 
-    /** Does the same for everything that may come next. */
+    /** Like {@link #prepare}, for any bucket that may come next. */
     boolean prepareAll(LogPosition from) throws IOException {
         return hasLookedAhead || lookAhead(from);
     }
 
-    /** Looks for all buckets that were dropped between a place and what is known. */
+    /** Finds the buckets that were dropped between a position and {@link #knownSequence}. */
     private boolean lookAhead(LogPosition from) throws IOException {
         Map<Integer, String> found = new HashMap<>();
         try (BatchReader later = ahead.open(from)) {
@@ -110,12 +112,12 @@ final class BucketNames {
         }
     }
 
-    /** Returns the name that an operation on the catalog concerns. */
+    /** Returns the bucket name in a catalog operation. */
     static String nameIn(Operation operation) {
         return new String(ChangeDecoder.key(operation), StandardCharsets.UTF_8);
     }
 
-    /** Returns the name of a bucket, or null if it was dropped before this place. */
+    /** Returns the name of a bucket, or null if it was dropped before the current position. */
     @Nullable String of(int id) {
         return names.get(id);
     }

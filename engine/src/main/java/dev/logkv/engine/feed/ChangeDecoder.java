@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the operations of a batch into what users see of them. For one thread. */
+/** Decodes the operations of a log record into a public {@link ChangeBatch}. Not thread-safe. */
 final class ChangeDecoder {
 
     private final BucketNames names;
@@ -25,7 +25,7 @@ final class ChangeDecoder {
         this.names = names;
     }
 
-    /** Returns the batch that a reader is at, or null if nothing in it concerns users. */
+    /** Decodes the reader's current batch; returns null if it has no user-visible change. */
     @Nullable ChangeBatch of(BatchReader batch) {
         List<Change> changes = new ArrayList<>();
         created.clear();
@@ -60,7 +60,10 @@ final class ChangeDecoder {
         return created.isEmpty() ? List.of() : List.copyOf(created);
     }
 
-    /** Takes note of a new bucket, or returns the name of one that is dropped. */
+    /**
+     * Handles a catalog operation. Records a new bucket and returns null, or returns the name of a
+     * dropped one.
+     */
     private @Nullable String inCatalog() {
         String name = BucketNames.nameIn(operation);
         if (operation.kind() == OperationKind.DELETE) {
@@ -91,9 +94,9 @@ final class ChangeDecoder {
     }
 
     /**
-     * Returns what users see of a put.
+     * Converts a put to a public change.
      *
-     * @param value which may lie elsewhere
+     * @param value the value, passed separately because it may be in the value log
      */
     static Change put(String bucket, Operation operation, byte[] value) {
         return new Change.Put(
@@ -104,7 +107,7 @@ final class ChangeDecoder {
         return Bytes.copy(operation.bytes(), operation.keyOffset(), operation.keyBytes());
     }
 
-    /** Returns the value that an operation has with it. */
+    /** Returns a copy of an operation's inline value. */
     static byte[] value(Operation operation) {
         return Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
     }

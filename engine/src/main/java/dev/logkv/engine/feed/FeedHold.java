@@ -7,7 +7,10 @@ import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LostFeeds;
 import java.io.IOException;
 
-/** The hold of an open feed. Changes are durable on return. Engine threads only, one at a time. */
+/**
+ * The hold of an open change feed, which retains the log that the feed has not acknowledged.
+ * Updates are durable on return. Engine threads only; not thread-safe.
+ */
 public final class FeedHold {
 
     private final Holds holds;
@@ -54,7 +57,7 @@ public final class FeedHold {
         }
     }
 
-    /** Sets how much is kept, and for how long. */
+    /** Sets the retention limits in bytes and time. */
     public void limit(long bytes, long millis) throws IOException {
         replace(hold.withLimits(bytes, millis));
     }
@@ -68,8 +71,9 @@ public final class FeedHold {
     }
 
     /**
-     * Returns false if the feed was dropped: it must not come back. Throws if the file was changed
-     * in spite of the name's lock, which older releases do not take and a restore deletes.
+     * Returns false if the feed was dropped, so that the hold is not recreated. Throws if the file
+     * was changed despite the lock on the name; older releases do not take that lock, and a restore
+     * deletes it.
      */
     private boolean isStillOwned() throws IOException {
         Hold stored;
@@ -90,7 +94,7 @@ public final class FeedHold {
         return true;
     }
 
-    /** Deletes the hold of a feed without a name. That of a named feed stays. */
+    /** Deletes the hold of an unnamed feed. The hold of a named feed is kept. */
     public void end() throws IOException {
         if (!isNamed()) {
             holds.drop(hold.name());

@@ -6,7 +6,9 @@ import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.LogGap;
 import org.jspecify.annotations.Nullable;
 
-/** Creates each {@link FeedLost}, with its cause and the remedy. */
+/**
+ * Factory methods for {@link FeedLost} exceptions, whose messages give the cause and the remedy.
+ */
 public final class FeedLosses {
 
     private static final String REMEDY = ": begin again with a snapshot";
@@ -40,9 +42,7 @@ public final class FeedLosses {
                         first.nextSequence());
     }
 
-    /**
-     * Adds the remedy to corruption that a feed has met. It may be in no file of the store itself.
-     */
+    /** Adds the remedy to corruption found by a feed. The file may be one that only feeds need. */
     public static LogKVException.Corruption withRemedy(LogKVException.Corruption cause) {
         var explained =
                 new LogKVException.Corruption(

@@ -10,16 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds places in the log by sequence numbers. Engine threads only. */
+/**
+ * Finds the log position at which a change feed starts, using the segment headers. Engine threads
+ * only.
+ */
 public final class FeedPlace {
 
     private FeedPlace() {}
 
     /**
-     * Returns the beginning of the segment that goes on after a sequence number.
+     * Returns the start of the segment in which the log continues after a sequence number.
      *
-     * @param afterSequence of an operation that there is, or of the last one before the log begins
-     * @return null if that part of the log is gone
+     * @param afterSequence the sequence number of an existing operation, or the last one before the
+     *     log starts
+     * @return null if that part of the log has been deleted
      */
     public static @Nullable LogPosition before(Directory directory, long afterSequence)
             throws IOException {
@@ -32,8 +36,8 @@ public final class FeedPlace {
     }
 
     /**
-     * Returns the oldest place from which on all of the log is there, bulk loads too; null if it
-     * has no file.
+     * Returns the oldest position from which the log is complete, including bulk loads; null if
+     * there is no segment.
      */
     public static @Nullable LogPosition oldest(Directory directory, LoadedFiles loads)
             throws IOException {
@@ -59,14 +63,16 @@ public final class FeedPlace {
         return headers;
     }
 
-    /** After a bulk load the log goes on too, if somebody has kept what was loaded. */
+    /**
+     * A segment after a bulk load also follows its predecessor, if the load's files were retained.
+     */
     private static boolean follows(SegmentHeader next, long number, Loads loads)
             throws IOException {
         return next.previousNumber() == number
                 || (next.isAfterLoad() && next.number() == number + 1 && loads.areKept(number));
     }
 
-    /** Tells whether what was loaded after a segment is there. */
+    /** Tests whether the files of the bulk load after a segment were retained. */
     @FunctionalInterface
     private interface Loads {
         boolean areKept(long segment) throws IOException;

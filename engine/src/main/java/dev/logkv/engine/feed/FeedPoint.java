@@ -7,10 +7,11 @@ import java.util.HexFormat;
 import java.util.UUID;
 
 /**
- * The content of a {@link FeedPosition}, without the store's id. See docs/format/position.md.
+ * The decoded form of a {@link FeedPosition}, without the store id. See docs/format/position.md.
  *
- * @param log where the log continues
- * @param loadedEntries how many entries were returned of the bulk load that follows there, or 0
+ * @param log the position at which the log continues
+ * @param loadedEntries the number of entries already returned from a bulk load at that position, or
+ *     0
  * @param stamp the checksum of those entries if there are any, otherwise {@link BatchReader#stamp}
  */
 public record FeedPoint(LogPosition log, long loadedEntries, int stamp) {

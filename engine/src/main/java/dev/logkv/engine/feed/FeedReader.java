@@ -20,8 +20,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of a store for a feed, from its files, whoever writes to them. Engine threads
- * only, one at a time.
+ * Reads the durable batches of a store, including bulk loads, for a change feed. It reads the files
+ * directly, so the writer may be in this process or another. Engine threads only; not thread-safe.
  */
 public final class FeedReader implements AutoCloseable {
 
@@ -34,13 +34,13 @@ public final class FeedReader implements AutoCloseable {
      */
     public record Found(@Nullable ChangeBatch batch, List<String> created, FeedPoint end) {}
 
-    /** What the process knows that writes to the store, if that is this one. */
+    /** The progress of the store's writer, as far as this process knows it. */
     public interface Writer {
 
         /**
-         * Returns what is known of another process.
+         * Returns a writer that is in another process.
          *
-         * @param durablePosition log position up to which somebody has made its log durable
+         * @param durablePosition the log position up to which its log is known to be durable
          */
         static Writer elsewhere(long durablePosition) {
             return new Writer() {
@@ -75,10 +75,10 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * The buckets of a store.
+     * The buckets of a store at one sequence number.
      *
-     * @param names by their ids
-     * @param sequence up to this sequence number
+     * @param names the bucket names by id
+     * @param sequence the sequence number at which they were read
      */
     public record Buckets(Map<Integer, String> names, long sequence) {}
 
@@ -94,13 +94,15 @@ public final class FeedReader implements AutoCloseable {
     /** The bulk load that is being read, or null. */
     private @Nullable LoadReader load;
 
-    /** Batches up to this sequence number belong to the time before the feed. */
+    /** Batches up to this sequence number precede the feed and are skipped. */
     private final long afterSequence;
 
-    /** Whether the batch that the reader is at was not read yet. */
+    /** Whether the reader's current batch has not been consumed yet. */
     private boolean isWaiting;
 
-    /** Whether files have changed since the manifest was last found to be this store's. */
+    /**
+     * Whether files have changed since the store's identity was last checked against the manifest.
+     */
     private boolean isInDoubt;
 
     private FeedPoint point;
@@ -127,14 +129,14 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Begins to read.
+     * Opens a reader.
      *
-     * @param directory opened for reading, and shared; closed with this
-     * @param loads in that directory
-     * @param from lies before or at the first batch of the feed
-     * @param afterSequence of the last operation before the feed
-     * @param buckets as they are at that place, or later
-     * @throws LogGap if that part of the log is gone, or does not match the point's stamp
+     * @param directory opened for reading, with the shared readers' lock; closed with the reader
+     * @param loads the retained bulk loads in that directory
+     * @param from a point at or before the first batch of the feed
+     * @param afterSequence the last sequence number before the feed
+     * @param buckets the buckets as of that point or later
+     * @throws LogGap if that part of the log has been deleted, or does not match the point's stamp
      */
     public static FeedReader open(
             Directory directory,
@@ -170,7 +172,7 @@ public final class FeedReader implements AutoCloseable {
         }
     }
 
-    /** Passes over what belongs to the time before the feed, as far as it is durable. */
+    /** Skips the batches that precede the feed, as far as they are durable. */
     public void skip() throws IOException {
         batches.durableTo(writer.durablePosition());
         while (point.sequence() < afterSequence
@@ -196,11 +198,11 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Reads what is there by now.
+     * Reads the batches that are available now.
      *
-     * @param bytesMax ends with the batch that brings the operations to so many bytes
-     * @param nowMillis of a monotonic clock
-     * @throws LogGap if the next batch is gone, or the store was replaced
+     * @param bytesMax reading stops after the batch that brings the operations to this size
+     * @param nowMillis the current time of a monotonic clock
+     * @throws LogGap if the next batch has been deleted, or the store was replaced
      */
     public List<Found> read(long bytesMax, long nowMillis) throws IOException {
         if (isWaiting) {
@@ -228,7 +230,7 @@ public final class FeedReader implements AutoCloseable {
             present = LiveManifest.read(directory, found -> found);
         } catch (IOException e) {
             if (point.sequence() == 0 && FileFailure.isMissing(e)) {
-                return; // an empty store looks like none while recovery renames its segment
+                return; // an empty store appears to be missing while recovery renames its segment
             }
             throw FileFailure.isMissing(e) ? LogGap.ofReplaced(point.log()) : e;
         }
@@ -250,7 +252,7 @@ public final class FeedReader implements AutoCloseable {
             if (found.isEmpty()) {
                 throw failure;
             }
-            // What was read comes first. If the next batch still fails then, that is told.
+            // Return the batches already read. The next call throws if the failure persists.
         }
         return found.isEmpty() && batches.isBeforeLoad() && !isWaiting ? readLoad() : found;
     }
@@ -278,7 +280,7 @@ public final class FeedReader implements AutoCloseable {
         }
     }
 
-    /** Goes on after a bulk load that belongs to the time before the feed. */
+    /** Skips a bulk load that precedes the feed; returns whether there was one. */
     private boolean passOldLoad() throws IOException {
         boolean isOld = batches.isBeforeLoad() && batches.loadedSequence() <= afterSequence;
         if (isOld) {
@@ -288,16 +290,16 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Reads the next piece of the bulk load that follows, if it may be given out.
+     * Reads the next chunk of the following bulk load, if it can be delivered yet.
      *
-     * @throws LogGap if the load was not kept
+     * @throws LogGap if the load was not retained
      */
     private List<Found> readLoad() throws IOException {
         if (batches.loadedSequence() > writer.visibleSequence() || !names.prepareAll(point.log())) {
             return List.of();
         }
         LoadReader reader = load == null ? openLoad() : load;
-        load = null; // after a failure the piece is read again from its start
+        load = null; // after a failure the chunk is reread from its start
         ChangeBatch piece;
         try {
             piece = reader.next();
@@ -315,7 +317,7 @@ public final class FeedReader implements AutoCloseable {
         return List.of(new Found(piece, List.of(), point));
     }
 
-    /** Opens the bulk load that follows, after the entries that were returned. */
+    /** Opens the following bulk load, positioned after the entries already returned. */
     private LoadReader openLoad() throws IOException {
         LoadReader reader =
                 LoadReader.open(
@@ -340,7 +342,10 @@ public final class FeedReader implements AutoCloseable {
         }
     }
 
-    /** The stamp comes from the next header, which recovery rewrites unless it is durable. */
+    /**
+     * Moves past a load. Syncs the next header, because the stamp comes from it and recovery
+     * rewrites it unless it is durable.
+     */
     private void passLoad() throws IOException {
         batches.passLoad();
         isInDoubt = true; // files were not checked during the load
@@ -352,7 +357,7 @@ public final class FeedReader implements AutoCloseable {
         }
     }
 
-    /** Moves to the next batch if it may be given out. */
+    /** Moves to the next batch; returns whether it can be delivered or skipped yet. */
     private boolean advance() throws IOException {
         isWaiting = isWaiting || batches.next();
         return isWaiting
@@ -361,7 +366,7 @@ public final class FeedReader implements AutoCloseable {
                                 && names.prepare(batches, point.log())));
     }
 
-    /** Returns where the feed continues after all that was read. */
+    /** Returns the resume point after everything read so far. */
     public FeedPoint point() {
         return point;
     }

@@ -25,10 +25,13 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a bulk load has added, in pieces. Engine threads only, one at a time. */
+/**
+ * Reads the retained tables of a bulk load in chunks, as batches for a change feed. Engine threads
+ * only; not thread-safe.
+ */
 final class LoadReader implements AutoCloseable {
 
-    /** A piece ends with the entry that brings it to so many bytes. */
+    /** A chunk ends with the entry that brings it to this size. */
     private static final long PIECE_BYTES = 1 << 20;
 
     private final Directory directory;
@@ -76,13 +79,13 @@ final class LoadReader implements AutoCloseable {
     }
 
     /**
-     * Begins to read.
+     * Opens the tables of a load.
      *
-     * @param segment the last one of the log before the load
-     * @param sequenceBefore of what came before the load
-     * @param sequence of all entries
-     * @param time when the load was stored
-     * @return null if nobody has kept it
+     * @param segment the last log segment before the load
+     * @param sequenceBefore the last sequence number before the load
+     * @param sequence the sequence number of all loaded entries
+     * @param time when the load was committed
+     * @return null if the load was not retained
      */
     static @Nullable LoadReader open(
             LoadedFiles files,
@@ -105,16 +108,16 @@ final class LoadReader implements AutoCloseable {
             if (files.isComplete(segment)) {
                 throw failure;
             }
-            return null; // it went at this moment
+            return null; // deleted concurrently
         }
         if (!files.isComplete(segment)) {
-            reader.close(); // what was opened may be a part of it
+            reader.close(); // the opened tables may be only part of the load
             return null;
         }
         return reader;
     }
 
-    /** Returns the next piece; the last one says so. */
+    /** Returns the next chunk. All chunks but the last are marked as continued. */
     ChangeBatch next() throws IOException {
         List<Change> changes = new ArrayList<>();
         long bytes = 0;

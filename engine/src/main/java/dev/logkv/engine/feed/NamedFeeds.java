@@ -20,31 +20,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The feeds that a store keeps its log for. Each has a {@link Hold}, which says how far it was
- * acknowledged. Engine threads only.
+ * The persistent state of a store's change feeds. Each feed has a {@link Hold}, which records its
+ * acknowledged position and retains the log from there. Engine threads only.
  */
 public final class NamedFeeds {
 
-    /** Tells the holds of feeds from those of backups. */
+    /** The name prefix that distinguishes the holds of feeds from those of backups. */
     private static final String PREFIX = LostFeeds.PREFIX;
 
-    /** Markers of dropped names, which {@link LostFeeds#ANY} no longer covers. */
+    /** The prefix of markers for dropped names, which {@link LostFeeds#ANY} no longer covers. */
     private static final String DROPPED = "gone ";
 
-    /** Those of feeds without a name, for as long as they are open. */
+    /** The prefix of the temporary holds of open unnamed feeds. */
     private static final String PASSING = "open ";
 
-    /** How long a file is kept for such a feed after the log was done with it. */
+    /** How long a segment is retained for an unnamed feed after the store no longer needs it. */
     private static final long PASSING_AGE_MILLIS = 60_000;
 
-    /** One that was not moved for so long was left behind by a process that died. */
+    /** A temporary hold that has not moved for this long was left by a dead process. */
     private static final long FORGOTTEN_MILLIS = 86_400_000;
 
     private final Directory directory;
     private final Holds holds;
 
     /**
-     * @param directory of the store, with the right to write to it
+     * Creates a handle on the feeds of a store.
+     *
+     * @param directory the store's directory, opened for writing
      */
     public NamedFeeds(Directory directory) {
         this.directory = directory;
@@ -55,13 +57,13 @@ public final class NamedFeeds {
      * Returns the hold of a feed, which may be {@linkplain #isOf inherited}.
      *
      * @return null if there is no such feed
-     * @throws LogKVException.Corruption if its file is damaged
+     * @throws LogKVException.Corruption if its file is corrupt
      */
     public @Nullable Hold find(String name) throws IOException {
         return holds.read(PREFIX + name);
     }
 
-    /** Returns whether a hold was made in a store, and not inherited from another one. */
+    /** Returns whether a hold was created in this store, rather than inherited from another. */
     public static boolean isOf(StoredManifest store, Hold hold) {
         return !hold.isMarker()
                 && hold.storeId().equals(store.storeId())
@@ -102,9 +104,9 @@ public final class NamedFeeds {
     }
 
     /**
-     * Has the store keep its log from a place on. Durable when this returns.
+     * Creates a feed's hold, which retains the log from a position. Durable on return.
      *
-     * @param earlier the feed of this name that is replaced, and whose limits stay, or null
+     * @param earlier the hold that is replaced and whose limits are kept, or null
      */
     public Hold begin(
             String name,
@@ -124,8 +126,8 @@ public final class NamedFeeds {
     }
 
     /**
-     * Returns whether a feed was acknowledged since it was made. If not, whoever follows it may
-     * have only a part of the snapshot that it began with.
+     * Returns whether a feed has ever been acknowledged. If not, its consumer may have only part of
+     * the initial snapshot.
      */
     public static boolean isAcknowledged(Hold hold) {
         return hold.movedMillis() > hold.createdMillis();
@@ -141,10 +143,10 @@ public final class NamedFeeds {
     }
 
     /**
-     * Has the store keep its log for a moment, for a feed without a name: whoever keeps up must not
-     * lose anything. Also deletes what such feeds have left.
+     * Creates the temporary hold of an unnamed feed. It retains the log briefly, so that a consumer
+     * that keeps up loses nothing. Also deletes abandoned temporary holds.
      *
-     * @param number tells it from others
+     * @param number distinguishes the hold from others
      */
     public Hold beginPassing(long number, StoredManifest store, long nowMillis) throws IOException {
         for (String name : holds.names()) {
@@ -165,7 +167,7 @@ public final class NamedFeeds {
         return hold;
     }
 
-    /** Drops a feed; returns whether there was one, or may have been. */
+    /** Drops a feed; returns whether it existed or may have existed. */
     public boolean drop(String name, long nowMillis) throws IOException {
         boolean isCovered = !name.equals(LostFeeds.ANY) && mayBeInherited(name);
         if (isCovered) {
@@ -179,11 +181,11 @@ public final class NamedFeeds {
     }
 
     /**
-     * Returns all feeds, in the order of their names.
+     * Returns all named feeds, ordered by name.
      *
-     * @param sequence of the newest operation
-     * @param endPosition log position where the log ends
-     * @param logBegins number of the first segment that the store needs for itself
+     * @param sequence the newest sequence number
+     * @param endPosition the position of the end of the log
+     * @param logBegins the number of the first segment that the store itself needs
      */
     public List<FeedInfo> list(long sequence, long endPosition, long logBegins) throws IOException {
         LogFiles files = LogFiles.of(directory);
@@ -196,7 +198,7 @@ public final class NamedFeeds {
                                 name.substring(PREFIX.length()),
                                 hold.from().nextSequence() - 1,
                                 hold.from().nextSequence() > sequence
-                                        ? 0 // whatever the log says of itself after that
+                                        ? 0 // ignore later records that have no operations
                                         : behindBytes(files, hold.from(), endPosition),
                                 keptBytes(hold.from().segment(), logBegins),
                                 Instant.ofEpochMilli(hold.movedMillis()),
@@ -222,7 +224,7 @@ public final class NamedFeeds {
         try {
             return holds.read(name);
         } catch (LogKVException e) {
-            return null; // the store says so by itself
+            return null; // the store reports this itself
         }
     }
 

@@ -8,15 +8,15 @@ import java.lang.foreign.ValueLayout;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts in native memory, one after the other, as they lie in the log. Filled by one thread and read
- * by another one after that. Closing frees the memory.
+ * A native-memory buffer of puts for a bulk load, encoded as in the log. One thread fills it, and
+ * then another reads it. Closing frees the memory.
  */
 final class EntryBuffer implements AutoCloseable {
 
-    /** Where the first one is: an index takes 0 for nothing. */
+    /** The offset of the first put; a memtable treats offset 0 as empty. */
     static final long FROM = Long.BYTES;
 
-    /** The longest head of a put: kind, three numbers and the expiry. */
+    /** The maximum size of a put's header: kind, three varints and the expiry. */
     private static final int HEAD_BYTES_MAX = 24;
 
     private final byte[] head = new byte[HEAD_BYTES_MAX + Short.MAX_VALUE * 2 + 1];
@@ -26,14 +26,14 @@ final class EntryBuffer implements AutoCloseable {
     private long last = FROM;
     private int count;
 
-    /** Done when nobody reads this any more. */
+    /** Completes when no worker is reading this buffer. */
     private CompletableFuture<?> free = CompletableFuture.completedFuture(null);
 
     EntryBuffer(long capacity) {
         bytes = arena.allocate(capacity, Long.BYTES);
     }
 
-    /** Says that somebody reads this until something is done. */
+    /** Marks the buffer as in use until a future completes. */
     void busyUntil(CompletableFuture<?> done) {
         free = done;
     }
@@ -52,7 +52,7 @@ final class EntryBuffer implements AutoCloseable {
         ensure(end + HEAD_BYTES_MAX + key.length + value.length);
     }
 
-    /** Makes room for so many bytes in all. */
+    /** Grows the buffer to at least the given capacity. */
     void ensure(long capacity) {
         if (bytes.byteSize() >= capacity) {
             return;
@@ -66,9 +66,9 @@ final class EntryBuffer implements AutoCloseable {
     }
 
     /**
-     * Adds a put that fits.
+     * Appends a put, which must fit.
      *
-     * @param expiryMillis or {@link Operation#NEVER}
+     * @param expiryMillis the expiry time, or {@link Operation#NEVER}
      */
     void add(int bucket, byte[] key, byte[] value, long expiryMillis) {
         byte kind =
@@ -81,13 +81,13 @@ final class EntryBuffer implements AutoCloseable {
         count++;
     }
 
-    /** Takes the last one out again, right after it was added. */
+    /** Removes the put that was just added. */
     void removeLast() {
         end = last;
         count--;
     }
 
-    /** Moves the last one into an empty buffer. */
+    /** Moves the last put into an empty buffer. */
     void moveLastTo(EntryBuffer next) {
         long length = end - last;
         next.clear();
@@ -109,7 +109,7 @@ final class EntryBuffer implements AutoCloseable {
         return bytes;
     }
 
-    /** Returns where the last one ends. */
+    /** Returns the end offset of the last put. */
     long end() {
         return end;
     }

@@ -3,15 +3,15 @@ package dev.logkv.engine.load;
 import java.util.Arrays;
 
 /**
- * Takes the entries of a load and hands them on in buffers: one is filled while the other one is
- * written. As long as all keys come in their order, small buffers are enough. After that each is as
- * large as it may be, since so much is sorted at a time. For one thread.
+ * Collects the entries of a bulk load with double buffering: one buffer is filled while the other
+ * is written. The buffers stay small while the keys arrive in order. After the first key that is
+ * out of order, they grow to their maximum size, because each is sorted as a unit. Not thread-safe.
  */
 public final class LoadInput implements AutoCloseable {
 
     private static final long ORDERED_BYTES = 2 << 20;
 
-    /** Where the entries of a load come from. */
+    /** Supplies the entries of a load. */
     @FunctionalInterface
     public interface Source<X extends Exception> {
         void run(LoadInput input) throws X;
@@ -20,13 +20,13 @@ public final class LoadInput implements AutoCloseable {
     /** Writes buffers, one at a time. */
     interface Target {
 
-        /** Waits until a buffer that was taken is free again. */
+        /** Waits until a submitted buffer is free again. */
         void await(EntryBuffer taken);
 
         /**
-         * Takes a buffer.
+         * Submits a buffer for writing.
          *
-         * @param isOrdered whether the keys are in their order, and after those before
+         * @param isOrdered whether its keys are sorted and greater than all earlier keys
          */
         void take(EntryBuffer entries, boolean isOrdered);
     }
@@ -42,7 +42,9 @@ public final class LoadInput implements AutoCloseable {
     private boolean isOrdered = true;
 
     /**
-     * @param sortedBytes size of a buffer that is sorted
+     * Creates the input of one load.
+     *
+     * @param sortedBytes the size of a buffer for unsorted input
      */
     LoadInput(int bucket, long sortedBytes, Target target) {
         this.bucket = bucket;
@@ -55,7 +57,7 @@ public final class LoadInput implements AutoCloseable {
     /**
      * Adds an entry.
      *
-     * @param expiryMillis or {@link dev.logkv.engine.entry.Operation#NEVER}
+     * @param expiryMillis the expiry time, or {@link dev.logkv.engine.entry.Operation#NEVER}
      */
     public void add(byte[] key, byte[] value, long expiryMillis) {
         if (isOrdered) {
@@ -87,7 +89,7 @@ public final class LoadInput implements AutoCloseable {
         lastKeyBytes = key.length;
     }
 
-    /** In order, the last one stays back: the next one may replace it. */
+    /** For sorted input, the last entry is held back, because the next one may overwrite it. */
     private void makeRoom(byte[] key, byte[] value) {
         if (isOrdered && filling.count() > 1) {
             target.await(other);
@@ -102,7 +104,7 @@ public final class LoadInput implements AutoCloseable {
         }
     }
 
-    /** Goes on in the other buffer, which may have something already. */
+    /** Submits the current buffer and switches to the other, which may already have an entry. */
     private void handOver() {
         EntryBuffer full = filling;
         target.take(full, isOrdered);
@@ -111,7 +113,7 @@ public final class LoadInput implements AutoCloseable {
         target.await(filling);
     }
 
-    /** Hands over what is left. */
+    /** Submits the remaining entries. */
     void flush() {
         if (filling.count() > 0) {
             handOver();

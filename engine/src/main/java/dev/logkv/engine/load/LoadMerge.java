@@ -15,32 +15,32 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the tables of a load together, from the first key to the last, and only the newest entry on
- * each. Divided into ranges, which different threads can read.
+ * Merges the tables of a bulk load in key order, keeping only the newest entry for each key. The
+ * key space can be split into ranges for several threads to read.
  */
 final class LoadMerge implements AutoCloseable {
 
-    /** Takes entries, each newer than all others on its key. */
+    /** Receives the newest entry for each key. */
     @FunctionalInterface
     interface Target {
         void add(Operation operation) throws IOException;
     }
 
     /**
-     * Keys between two places.
+     * A key range.
      *
-     * @param from inclusive, or null for the beginning
-     * @param to exclusive, or null for the end
+     * @param from the lower bound, inclusive, or null for none
+     * @param to the upper bound, exclusive, or null for none
      */
     record Range(@Nullable BucketKey from, @Nullable BucketKey to) {
 
         static final Range ALL = new Range(null, null);
     }
 
-    /** Each table gives so many places to divide at. */
+    /** The number of candidate split keys sampled from each table. */
     private static final int PLACES = 16;
 
-    /** After how many bytes the progress is told. */
+    /** The number of bytes between progress reports. */
     private static final long TOLD_BYTES = 1 << 20;
 
     private final Arena arena;
@@ -64,7 +64,7 @@ final class LoadMerge implements AutoCloseable {
         }
     }
 
-    /** Returns ranges that have about as much each. */
+    /** Splits the key space into at most {@code count} ranges of about equal size. */
     List<Range> ranges(int count) {
         List<BucketKey> places =
                 tables.stream().flatMap(table -> table.places(PLACES)).sorted().toList();
@@ -84,7 +84,7 @@ final class LoadMerge implements AutoCloseable {
     /**
      * Reads the entries of a range.
      *
-     * @param progress is told now and then how many bytes more were read
+     * @param progress periodically receives the number of bytes read since its last call
      */
     void read(Range range, Target target, LongConsumer progress) throws IOException {
         List<EntryCursor> cursors = new ArrayList<>();

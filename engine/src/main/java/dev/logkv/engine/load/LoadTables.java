@@ -29,17 +29,17 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of a load while it is under way. Entries that come in the order of their keys go into
- * the final tables at once. Others are sorted in memory, buffer by buffer, and written as sorted
- * runs, which are merged in the end. Engine threads only. Closing deletes everything that was not
- * {@linkplain #release released}.
+ * Writes and owns the tables of a bulk load in progress. Sorted input goes directly into the final
+ * tables. Unsorted input takes an external merge sort: each buffer is sorted in memory and written
+ * as a sorted run, and the runs are merged at the end. Closing deletes all files that were not
+ * {@linkplain #release released}. Engine threads only.
  */
 final class LoadTables implements AutoCloseable {
 
-    /** The one snapshot: everything is visible to it. */
+    /** A single snapshot that sees everything. */
     private static final long[] EVERYTHING = {Long.MAX_VALUE};
 
-    /** Does something with files, and explains its failure. */
+    /** Runs file I/O, and translates its failures to public exceptions. */
     @FunctionalInterface
     interface Guard {
         <T> T run(Callable<T> work);
@@ -50,19 +50,24 @@ final class LoadTables implements AutoCloseable {
     private final long nowMillis;
     private final Guard guard;
 
-    /** Of all entries in the end. */
+    /** The sequence number of all entries in the final tables. */
     private long sequence;
 
     // Guarded by this.
     private final List<TableMeta> tables = new ArrayList<>();
     private final List<VersionChange.AddSegment> segments = new ArrayList<>();
 
-    /** How many entries came out of order, or after one that did. Of the thread that loads. */
+    /**
+     * The number of entries since the first that was out of order, inclusive. Owned by the loading
+     * thread.
+     */
     private long sorted;
 
     /**
-     * @param nowMillis the time, in milliseconds since the epoch
-     * @param sequence that all entries get
+     * Creates an empty set of tables.
+     *
+     * @param nowMillis the current time, in milliseconds since the epoch
+     * @param sequence the sequence number to give all entries
      */
     LoadTables(
             TreeTools tools,
@@ -77,14 +82,17 @@ final class LoadTables implements AutoCloseable {
         this.guard = guard;
     }
 
-    /** Returns how large a table becomes, in bytes. */
+    /** Returns the target size of a table, in bytes. */
     long tableBytes() {
         return tools.shape().tableBytes();
     }
 
-    /** Returns the sequence number that tells the next entries from those before. */
+    /**
+     * Reserves temporary sequence numbers that order unsorted entries by arrival, and returns the
+     * first.
+     */
     long expect(int entries) {
-        long first = sequence + 1 + sorted; // newer than what came in order
+        long first = sequence + 1 + sorted; // newer than the sorted input
         sorted += entries;
         return first;
     }
@@ -93,13 +101,13 @@ final class LoadTables implements AutoCloseable {
         return new Part();
     }
 
-    /** What one thread writes. */
+    /** The output of one worker thread. */
     final class Part {
 
-        /** Takes what comes in order, one table long. */
+        /** The table being written from sorted input, or null. */
         private @Nullable TableOutputs ordered;
 
-        /** Adds entries whose keys are greater than all before, in their order. */
+        /** Adds sorted entries whose keys are greater than all earlier ones. */
         Boolean addOrdered(EntryBuffer entries) {
             return guard.run(
                     () -> {
@@ -117,7 +125,7 @@ final class LoadTables implements AutoCloseable {
                     });
         }
 
-        /** Ends the table. */
+        /** Finishes the current table. */
         Boolean end() {
             return guard.run(
                     () -> {
@@ -132,9 +140,10 @@ final class LoadTables implements AutoCloseable {
         }
 
         /**
-         * Adds entries in any order. Those that come later replace those before.
+         * Sorts entries and writes them as a run. A later entry overwrites an earlier one with the
+         * same key.
          *
-         * @param first sequence number of the first one
+         * @param first the sequence number of the first entry
          */
         Boolean addAny(EntryBuffer entries, long first) {
             return guard.run(
@@ -193,19 +202,19 @@ final class LoadTables implements AutoCloseable {
 
     private void finish(TableOutputs outputs) throws IOException {
         List<TableMeta> written = outputs.finish(null);
-        synchronized (this) { // first, so that they go if something fails
+        synchronized (this) { // record them first, so that a failure deletes them
             tables.addAll(written);
             segments.addAll(outputs.segments());
         }
-        tools.directory().sync(); // a sync for something else that fails must not take the names
+        tools.directory().sync(); // an unrelated failed sync must not lose these directory entries
     }
 
-    /** Returns whether everything is in its final order. */
+    /** Returns whether the tables are in their final order and need no merge. */
     boolean isOrdered() {
         return sorted == 0;
     }
 
-    /** Gives all entries another sequence number, which takes as long as writing them. */
+    /** Gives all entries a new sequence number by rewriting every table. */
     void renumber(long newSequence) throws IOException {
         sequence = newSequence;
         List<TableMeta> sources = tables();
@@ -215,12 +224,12 @@ final class LoadTables implements AutoCloseable {
         replace(sources);
     }
 
-    /** Begins to bring everything into its final order. */
+    /** Opens the final merge. */
     LoadMerge beginMerge() {
         return guard.run(() -> new LoadMerge(tools, tables()));
     }
 
-    /** Writes a part of that. Several threads may do so. */
+    /** Merges one key range into final tables. Several threads may call this concurrently. */
     Boolean write(LoadMerge merge, LoadMerge.Range range, LongConsumer progress) {
         return guard.run(
                 () -> {
@@ -229,7 +238,7 @@ final class LoadTables implements AutoCloseable {
                 });
     }
 
-    /** Ends it: deletes the tables that were merged into others. */
+    /** Finishes the merge by deleting its input tables. */
     Boolean endMerge(List<TableMeta> merged) throws IOException {
         replace(merged);
         sorted = 0;
@@ -251,7 +260,7 @@ final class LoadTables implements AutoCloseable {
         delete(merged);
     }
 
-    /** Returns the tables, in the order of their keys. */
+    /** Returns the tables, ordered by their first keys. */
     synchronized List<TableMeta> tables() {
         return tables.stream().sorted(Comparator.comparing(TableMeta::first)).toList();
     }
@@ -267,12 +276,12 @@ final class LoadTables implements AutoCloseable {
         return segments.stream().filter(segment -> needed.contains(segment.id())).toList();
     }
 
-    /** Returns about how many bytes a merge would read. */
+    /** Returns the approximate number of bytes that a merge would read. */
     long bytes() {
         return tables().stream().mapToLong(table -> table.properties().dataBytes()).sum();
     }
 
-    /** Returns how many entries there are, once they are complete. */
+    /** Returns the number of entries; valid once the tables are final. */
     long entries() {
         return tables().stream().mapToLong(TableMeta::entries).sum();
     }
@@ -281,7 +290,7 @@ final class LoadTables implements AutoCloseable {
         return sequence;
     }
 
-    /** Leaves the files of {@link #tables} and {@link #segments} to somebody else. */
+    /** Transfers ownership of the files of {@link #tables} and {@link #segments} to the caller. */
     synchronized void release() {
         Set<Long> needed = new HashSet<>();
         segments().forEach(segment -> needed.add(segment.id()));

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of the engine that does one thing after the other for a load, while its caller goes on.
- * May be used by several threads: the store may be closed in the middle of a load.
+ * An engine thread that runs the tasks of a bulk load asynchronously, one at a time. Thread-safe,
+ * because another thread may close the store during a load.
  */
 final class LoadWorker {
 
@@ -18,7 +18,7 @@ final class LoadWorker {
     private final Scheduler.Worker worker;
     private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
 
-    /** What was begun last. Guarded by this. */
+    /** The most recently started task. Guarded by this. */
     private CompletableFuture<?> begun = CompletableFuture.completedFuture(null);
 
     /** Guarded by this. */
@@ -38,9 +38,9 @@ final class LoadWorker {
     }
 
     /**
-     * Waits for what was begun before, and begins something else. Throws what that has thrown.
+     * Waits for the previous task and starts a new one. Rethrows the previous task's failure.
      *
-     * @return done when that is
+     * @return the future of the new task
      */
     synchronized <T extends @Nullable Object> CompletableFuture<T> begin(Callable<T> work) {
         if (isEnded) {
@@ -61,17 +61,17 @@ final class LoadWorker {
         return done;
     }
 
-    /** Does something and returns what it returns, or throws what it throws. */
+    /** Runs a task, and returns its result or throws its exception. */
     <T extends @Nullable Object> T call(Callable<T> work) {
         return Faults.await(scheduler, begin(work));
     }
 
-    /** Waits for what was begun last, whatever has become of it. */
+    /** Waits for the last task, ignoring its outcome. */
     synchronized void settle() {
         scheduler.await(begun.handle((_, _) -> Boolean.TRUE));
     }
 
-    /** Does a last thing, whatever has become of the others, and ends. Twice does nothing. */
+    /** Runs a final task, regardless of earlier failures, and stops the thread. Idempotent. */
     synchronized void end(Callable<?> work) {
         if (!isEnded) {
             settle();

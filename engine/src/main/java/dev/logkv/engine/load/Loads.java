@@ -21,18 +21,18 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bulk loads of a store. Each writes tables of its own, which become part of the store in one
- * edit. May be used by many threads.
+ * Runs the bulk loads of a store. Each load writes its own tables, bypassing the log, and installs
+ * them atomically with one version edit. Thread-safe.
  */
 public final class Loads {
 
     /**
-     * How far the sequence number of a load lies ahead. It is written with each entry, and has to
-     * be greater than that of all that others write in the meantime.
+     * How far a load's sequence number is ahead of the store's. It is written into each entry up
+     * front, and must exceed the sequence numbers of all concurrent writes.
      */
     private static final long AHEAD = 1L << 32;
 
-    /** This part of the memory budget is for sorting, in each of two buffers. */
+    /** Each of the two sort buffers gets the memory budget divided by this. */
     private static final int SORTED_PART = 8;
 
     private static final long BUFFER_BYTES_MIN = 1 << 20;
@@ -47,14 +47,18 @@ public final class Loads {
     private final Measures measures;
     private final long bufferBytes;
 
-    /** One at a time: a load must have the greatest number when it becomes part of the store. */
+    /**
+     * Serializes installation: a load must have the greatest sequence number when it is installed.
+     */
     private final ReentrantLock installing = new ReentrantLock();
 
     /** Guarded by itself. */
     private final Set<OpenLoad> open = new HashSet<>();
 
     /**
-     * @param memoryBudget of the store, in bytes
+     * Creates the bulk loader of a store.
+     *
+     * @param memoryBudget the store's memory budget, in bytes
      */
     public Loads(
             Scheduler scheduler,
@@ -77,12 +81,12 @@ public final class Loads {
     }
 
     /**
-     * Loads what a source has.
+     * Loads the entries of a source.
      *
-     * @param bucket id of the bucket
-     * @param listener is told how much was merged of what came in another order
-     * @param before called right before the entries become visible; throws to give up
-     * @return how many entries were stored
+     * @param bucket the bucket id
+     * @param listener receives the progress of merging unsorted input
+     * @param before called right before the entries become visible; throws to abort the load
+     * @return the number of entries stored
      */
     public <X extends Exception> long load(
             int bucket, LoadInput.Source<X> source, ProgressListener listener, Runnable before)
@@ -90,7 +94,7 @@ public final class Loads {
         try {
             return run(bucket, source, listener, before);
         } catch (LogKVException.OutOfSpace e) {
-            measures.writeRefused(); // here, since several steps of one load may fail
+            measures.writeRefused(); // counted here, since several steps of one load may fail
             throw e;
         }
     }
@@ -106,7 +110,7 @@ public final class Loads {
                 input.flush();
                 load.endInput();
             } finally {
-                load.settle(); // before the buffers go
+                load.settle(); // before the buffers are freed
                 input.close();
             }
             return finish(load, new MergeProgress(listener, health), before);
@@ -146,7 +150,12 @@ public final class Loads {
             try (LoadMerge merge = load.call(tables::beginMerge)) {
                 load.merge(merge, progress);
             }
-            load.call(() -> explained(() -> tables.endMerge(sources))); // gives space back
+            load.call(
+                    () ->
+                            explained(
+                                    () ->
+                                            tables.endMerge(
+                                                    sources))); // frees space, so no space check
         }
         return load.call(() -> guarded(() -> install(tables, before)));
     }
@@ -166,7 +175,8 @@ public final class Loads {
 
     private void installNext(LoadTables tables, Runnable before) throws IOException {
         while (state.visibleSequence() >= tables.sequence()) {
-            // Another load was faster, or very much was written meanwhile.
+            // Another load finished first, or concurrent writes reached this load's sequence
+            // number.
             tables.renumber(sequenceAhead());
         }
         installer.install(
@@ -177,7 +187,7 @@ public final class Loads {
                 });
     }
 
-    /** Does something that needs space, and explains its failure. */
+    /** Runs work that needs disk space, and translates its failures to public exceptions. */
     private <T> T guarded(Callable<T> work) {
         return explained(
                 () -> {
@@ -217,7 +227,7 @@ public final class Loads {
         }
     }
 
-    /** Ends all loads, and deletes what they have written. When the store is being closed. */
+    /** Aborts all loads and deletes their files. Called when the store is closing. */
     public void close() {
         List<OpenLoad> left;
         synchronized (open) {

@@ -11,7 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener, on the thread that waits, how much another thread has merged. */
+/**
+ * Collects the progress of a bulk load's merge threads, and reports it to a listener on the waiting
+ * thread.
+ */
 final class MergeProgress implements LongConsumer {
 
     private static final long TELL_MILLIS = 50;
@@ -22,7 +25,7 @@ final class MergeProgress implements LongConsumer {
     private final AtomicLong doneBytes = new AtomicLong();
     private volatile boolean isStopped;
 
-    /** Why the merge has ended early: what failed first. */
+    /** The first failure, which aborted the merge. */
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     MergeProgress(ProgressListener listener, Health health) {
@@ -35,9 +38,9 @@ final class MergeProgress implements LongConsumer {
     }
 
     /**
-     * Ends the merge when the listener has thrown, or the store is being closed.
+     * Records progress. Throws to abort the merge if it was stopped or the store is closing.
      *
-     * @param bytes how many more were merged
+     * @param bytes the number of bytes merged since the last call
      */
     @Override
     public void accept(long bytes) {
@@ -48,7 +51,7 @@ final class MergeProgress implements LongConsumer {
         health.checkOpen();
     }
 
-    /** Does a part of the merge. If that fails, the other parts end too. */
+    /** Runs one part of the merge. If it fails, the other parts stop too. */
     <T> T watch(Callable<T> part) throws Exception {
         try {
             return part.call();

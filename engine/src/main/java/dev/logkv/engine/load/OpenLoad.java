@@ -10,16 +10,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load that is under way. Some threads write its tables in turn: while one finishes a table, the
- * others have begun the next. What comes out of order is sorted by as many as there are buffers.
- * For the thread that loads; closing is for others too, and ends it.
+ * A bulk load in progress, which distributes input buffers to worker threads in turn. While one
+ * worker finishes a table, the next has already started another. Unsorted buffers are sorted
+ * concurrently, one worker per buffer. Only the loading thread may use it, except that any thread
+ * may close it to abort the load.
  */
 final class OpenLoad implements LoadInput.Target, AutoCloseable {
 
-    /** One writes while the device takes what two others have written. */
+    /** One thread writes while the disk absorbs the output of the other two. */
     private static final int THREADS = 3;
 
-    /** So many merge, since that is mostly work for the processor. */
+    /** The number of merge threads; merging is mostly CPU-bound. */
     private static final int MERGING = 2;
 
     private final Scheduler scheduler;
@@ -28,7 +29,7 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
     private final List<LoadTables.Part> parts;
     private int turn;
 
-    /** About how much the present table has, if the entries come in order. */
+    /** The approximate size of the current table, for sorted input. */
     private long tableBytes;
 
     OpenLoad(Scheduler scheduler, LoadTables tables) {
@@ -62,9 +63,7 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
         }
     }
 
-    /**
-     * Ends the table that is filled in order, if there is one, and goes on with the other thread.
-     */
+    /** Finishes the current table of sorted input, if any, and switches to the next worker. */
     private void endTable() {
         if (tableBytes > 0) {
             CompletableFuture<?> unused = workers.get(turn).begin(parts.get(turn)::end);
@@ -73,7 +72,7 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
         }
     }
 
-    /** Waits until all that was taken is in tables. */
+    /** Waits until all submitted entries are in tables. */
     void endInput() {
         endTable();
         workers.forEach(worker -> worker.call(() -> Boolean.TRUE));
@@ -83,12 +82,12 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
         return tables;
     }
 
-    /** Waits for what is under way, whatever has become of it. */
+    /** Waits for all running tasks, ignoring their outcomes. */
     void settle() {
         workers.forEach(LoadWorker::settle);
     }
 
-    /** Merges all tables after that, each thread a part of the keys, and tells how far it is. */
+    /** Merges all tables, one key range per worker, and reports progress. */
     void merge(LoadMerge merge, MergeProgress progress) {
         List<LoadMerge.Range> ranges = call(() -> merge.ranges(MERGING));
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
@@ -100,16 +99,16 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
             progress.await(
                     scheduler, CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)));
         } finally {
-            settle(); // before what they read goes
+            settle(); // before their input is closed
         }
     }
 
-    /** Does something after that, and returns what it returns. */
+    /** Runs a task on the first worker after its previous one, and returns the result. */
     <T extends @Nullable Object> T call(Callable<T> work) {
         return workers.getFirst().call(work);
     }
 
-    /** Ends the load, and deletes what is not part of the store. Twice does nothing. */
+    /** Ends the load and deletes the files that were not installed. Idempotent. */
     @Override
     public void close() {
         for (int i = 1; i < THREADS; i++) {
