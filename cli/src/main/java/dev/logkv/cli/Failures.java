@@ -64,10 +64,9 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                                 file ->
                                         "%s; 'logkv dump %s' prints the file, 'logkv verify' finds"
                                                         .formatted(damage.getMessage(), file)
-                                                + " all damage, 'logkv compact' lists the key ranges"
-                                                + " to delete if the store still opens,"
-                                                + " 'logkv repair' copies the undamaged"
-                                                + " data into a new store")
+                                                + " all corruption, 'logkv compact' lists the key ranges to delete if the"
+                                                + " store still opens, 'logkv repair' copies the intact data into a new"
+                                                + " store")
                         .orElse(damage.getMessage()),
                 ExitCodes.DAMAGE);
     }
@@ -135,7 +134,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         String argument = failure.getUnmatched().getFirst();
         if (!failure.isUnknownOption()) {
             boolean isCommand = !command.getSubcommands().isEmpty();
-            return (isCommand ? "unknown command: " : "one argument too many: ") + argument;
+            return (isCommand ? "unknown command: " : "unexpected argument: ") + argument;
         }
         List<String> similar = failure.getSuggestions();
         return "unknown option: "

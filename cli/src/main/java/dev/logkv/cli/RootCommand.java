@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** The top-level command: its help, the global options, and the context of its subcommands. */
 @Command(
         name = "logkv",
-        description = "A persistent key-value store: the log is the database.",
+        description = "An LSM-tree key-value store whose write-ahead log is also its value log.",
         versionProvider = RootCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -29,17 +29,18 @@ import picocli.CommandLine.Spec;
             "  logkv import data trades.csv -b trades --key symbol,timestamp_ms,trade_id",
             "  logkv scan data --bucket trades --prefix xrp-eth/ --reverse --limit 10",
             "",
-            "'logkv COMMAND --help' explains a command."
+            "Run 'logkv COMMAND --help' for the options of a command."
         },
         exitCodeListHeading = "\nExit codes:\n",
         exitCodeList = {
             "0:success",
-            "1:the key does not exist, or holds another value than the expected one",
-            "2:the command line is wrong",
-            "3:stored data is damaged; the message names the file and the offset",
-            "4:the store or the output cannot be used; for example, the store or the bucket does"
-                    + " not exist, the store is already open, or the disk is full or fails",
-            "5:a file to import or write is missing or malformed"
+            "1:the key does not exist, or its value is not the expected one",
+            "2:invalid arguments",
+            "3:stored data is corrupt; the message names the file and offset",
+            "4:the store or the output is unusable: for example, the store or bucket"
+                    + " does not exist, the store is already open, or the disk is full or"
+                    + " failing",
+            "5:an input file is missing or malformed"
         })
 final class RootCommand implements Runnable, CommandContext {
 
@@ -68,7 +69,7 @@ final class RootCommand implements Runnable, CommandContext {
     @Option(
             names = "--debug",
             scope = ScopeType.INHERIT,
-            description = "Also print the stack trace of an error. LOGKV_DEBUG=1 does the same.")
+            description = "Print the stack trace of an error. Same as LOGKV_DEBUG=1.")
     private boolean debug;
 
     RootCommand(Streams streams, Stores stores, BiFunction<Streams, Stores, CommandTree> trees) {

@@ -27,7 +27,7 @@ class GoldenStoreReadTest {
             Path store = root.resolve(String.valueOf(archive.getFileName()));
             GoldenStore golden = GoldenStore.unpack(kind, archive, store);
 
-            assertThat(Cli.run("verify", store).out()).contains("sound: ");
+            assertThat(Cli.run("verify", store).out()).contains("intact: ");
             String read = Cli.run("get", store, KEY, "--bucket", "again").out();
             assertThat(Cli.run("scan", store, "--bucket", "again").out())
                     .isEqualTo(KEY + "\t" + read);

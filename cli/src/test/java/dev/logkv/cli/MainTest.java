@@ -144,7 +144,7 @@ class MainTest {
         Cli.Result result = Cli.run("get", temp, "k", "x");
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("one argument too many: x");
+        assertThat(result.err()).contains("unexpected argument: x");
     }
 
     @Test

@@ -20,15 +20,16 @@ import picocli.CommandLine.ParentCommand;
 /** Merges everything. */
 @Command(
         name = "compact",
-        header = "Merge all tables, and free the space of dead data.",
+        header = "Run a full compaction and reclaim the space of dead data.",
         description = {
-            "Afterwards, data that was overwritten, was deleted or has expired takes no space any"
-                    + " more. This rewrites much of the store. The store merges by itself, so run"
-                    + " this only when it has little else to do. You can interrupt it at any time:"
-                    + " what was merged stays merged.",
+            "Reclaims the space of overwritten, deleted and expired data, which"
+                    + " rewrites much of the store. The store compacts automatically, so run"
+                    + " this only when it is mostly idle. You can interrupt it at any time"
+                    + " without losing completed work.",
             "Files that are not rewritten are verified. If a corrupt file remains, everything else"
                     + " is compacted, the key ranges to delete are printed, and the exit code is 3.",
-            "In the shell, Ctrl-C only ends the waiting. The merge goes on in the background."
+            "In the shell, Ctrl-C only stops waiting; the compaction continues in the"
+                    + " background."
         },
         footer = {"", "Examples:", "  logkv compact data"})
 public final class CompactCommand implements Callable<Integer> {

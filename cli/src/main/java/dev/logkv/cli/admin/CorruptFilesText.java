@@ -20,7 +20,7 @@ final class CorruptFilesText {
                             .formatted(file.file(), file.offset(), file.problem()));
             for (Stats.CorruptRange lost : file.ranges()) {
                 lines.add(
-                        "  lost data from %s to %s; to remove every key of that range:"
+                        "  data lost from %s to %s; to remove every key of that range:"
                                 .formatted(
                                         show(lost.range().from(), "the start"),
                                         show(lost.range().to(), "the end")));

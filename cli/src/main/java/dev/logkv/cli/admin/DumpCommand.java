@@ -24,14 +24,14 @@ import picocli.CommandLine.ParentCommand;
         header = "Print a file of a store in readable form.",
         description = {
             "Changes nothing. The store may be open.",
-            "NUMBER.log is a segment of the log and contains records. NUMBER.values is a segment"
-                    + " with large values that were moved. NUMBER.table is a sorted table and"
-                    + " contains blocks of entries. NUMBER.manifest lists the tables of the store;"
-                    + " the one with the greatest number is valid. NAME.hold keeps a part of the log"
-                    + " for somebody who reads it. NUMBER.backup lists the files of a backup. A copy"
-                    + " of a file may have any name.",
-            "The last lines say where the records end, and why they end there. For a table, they"
-                    + " say that every part of it is undamaged."
+            "NUMBER.log is a segment of the write-ahead log. NUMBER.values is a value"
+                    + " segment with relocated large values. NUMBER.table is a sorted table"
+                    + " (SSTable). NUMBER.manifest lists the tables of the store; the one with"
+                    + " the highest number is current. NAME.hold pins log segments for a"
+                    + " consumer. NUMBER.backup lists the files of a backup. A copy of a file"
+                    + " may have any name.",
+            "The last lines report where the records end, and why. For a table, they"
+                    + " confirm that every part is intact."
         },
         footer = {
             "",

@@ -19,7 +19,7 @@ final class FeedsText {
         var lines = new ArrayList<String>();
         if (!feeds.isEmpty()) {
             var table =
-                    Table.aligningLeft(1).header("feed", "behind", "keeps", "last acknowledged");
+                    Table.aligningLeft(1).header("feed", "behind", "retained", "last acknowledged");
             for (FeedInfo feed : feeds) {
                 table.row(
                         KeyText.show(feed.name().getBytes(StandardCharsets.UTF_8), false),

@@ -17,10 +17,10 @@ import picocli.CommandLine.ParentCommand;
 /** Writes what is in the log to sorted tables. */
 @Command(
         name = "flush",
-        header = "Write the contents of the log to sorted tables.",
+        header = "Flush the memtables to sorted tables.",
         description =
-                "Afterwards the log is empty, so the store opens as fast as possible. The store"
-                        + " does this by itself whenever a segment of the log is full.",
+                "Afterwards the log is empty, so the store opens as fast as possible. The"
+                        + " store flushes automatically whenever a log segment is full.",
         footer = {"", "Examples:", "  logkv flush data"})
 public final class FlushCommand implements Callable<Integer> {
 

@@ -21,20 +21,20 @@ import picocli.CommandLine.ParentCommand;
 /** Makes a new store of what is whole of a damaged one. */
 @Command(
         name = "repair",
-        header = "Copy the undamaged data of a store into a new one.",
+        header = "Salvage the intact data of a corrupt store into a new store.",
         description = {
-            "The damaged store is not changed. It must not be open. The new store is made in"
-                    + " TARGET, a directory that does not exist or is empty. You can use it when"
-                    + " the command has finished.",
-            "With --in-place, the new store takes the place of the damaged one. The damaged"
-                    + " directory is kept, with '.damaged' added to its name. If the command is"
-                    + " interrupted, run it again. A directory that cannot be renamed, such as a"
-                    + " mount point, needs a TARGET.",
-            "Prints a line for each damaged part: the file, the offset and, if known, how many"
-                    + " operations are lost and on which keys. If a newer value is lost, an older"
-                    + " one may appear in its place. Lines that begin with 'in doubt' say why some"
-                    + " of the data may be outdated or wrong. If anything is lost or in doubt, the"
-                    + " exit code is 3, but the new store can be used."
+            "The corrupt store must be closed, and is not modified. The new store is"
+                    + " created in TARGET, a new or empty directory, and is usable once the"
+                    + " command has finished.",
+            "With --in-place, the new store replaces the corrupt one, whose directory"
+                    + " is kept with the suffix '.damaged'. If the command is interrupted, run"
+                    + " it again. A directory that cannot be renamed, such as a mount point,"
+                    + " needs a TARGET.",
+            "Prints one line per corrupt region: the file, the offset and, if known,"
+                    + " the number of lost operations and their keys. If a newer value is lost,"
+                    + " an older one may reappear. Lines that start with 'in doubt' explain why"
+                    + " some data may be stale or wrong. If anything is lost or in doubt, the"
+                    + " exit code is 3, but the new store is usable."
         },
         footer = {
             "",
@@ -55,9 +55,7 @@ public final class RepairCommand implements Callable<Integer> {
             description = "Directory for the new store, new or empty.")
     private @Nullable Path target;
 
-    @Option(
-            names = "--in-place",
-            description = "Put the new store in the place of the damaged one.")
+    @Option(names = "--in-place", description = "Replace the corrupt store with the new one.")
     private boolean inPlace;
 
     @Override
@@ -85,7 +83,7 @@ public final class RepairCommand implements Callable<Integer> {
         repair.losses().forEach(loss -> out.line(loss.message()));
         repair.doubts().forEach(doubt -> out.line("in doubt: " + doubt));
         out.line(
-                "%s: %s operations in %s; the damaged files are in %s"
+                "%s: %s operations in %s; the original files are in %s"
                         .formatted(
                                 repair.isComplete() ? "repaired, nothing is lost" : "repaired",
                                 Humanize.count(repair.operations()),

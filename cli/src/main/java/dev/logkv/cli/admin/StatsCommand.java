@@ -16,13 +16,13 @@ import picocli.CommandLine.ParentCommand;
 /** Prints figures of a store. */
 @Command(
         name = "stats",
-        header = "Print figures about a store.",
+        header = "Print the metrics of a store.",
         description = {
-            "Shows what the store contains, how much space it takes and how the background work is"
-                    + " going. The tree is drawn in the order in which a read searches it: first"
-                    + " the log, then each level of tables. All bars have the same scale.",
-            "What the background work does, and how much was written, is known only to the"
-                    + " process that has the store open: the shell shows it."
+            "Shows the contents of the store, its disk usage and the state of"
+                    + " background work. The LSM tree is drawn in lookup order: first the log,"
+                    + " then each level of tables. All bars have the same scale.",
+            "Background activity and write counters are known only to the process"
+                    + " that has the store open; run 'stats' in the shell to see them."
         },
         footer = {"", "Examples:", "  logkv stats data", "  logkv stats data --json"})
 public final class StatsCommand implements Callable<Integer> {
@@ -30,7 +30,7 @@ public final class StatsCommand implements Callable<Integer> {
     @ParentCommand private CommandContext context;
     @Mixin private StoreDirectory store;
 
-    @Option(names = "--json", description = "Print the figures as one JSON object.")
+    @Option(names = "--json", description = "Print the metrics as one JSON object.")
     private boolean json;
 
     @Override

@@ -87,10 +87,10 @@ final class StatsText {
                                                 values(tree)));
         if (tree.releasableBytes() > 0) {
             table.row(
-                    "kept for cursors",
-                    Humanize.bytes(tree.releasableBytes()) + " that nothing else needs");
+                    "pinned by cursors",
+                    Humanize.bytes(tree.releasableBytes()) + " of obsolete files");
         }
-        table.row("free on the device", free(stats.freeBytes()))
+        table.row("free disk space", free(stats.freeBytes()))
                 .row("not yet synced", Humanize.bytes(stats.unsyncedBytes()));
         open(table, "snapshots", stats.snapshots(), stats.oldestSnapshotAgeMillis());
         open(table, "cursors", stats.cursors(), stats.oldestCursorAgeMillis());
@@ -123,20 +123,19 @@ final class StatsText {
         return Table.aligningLeft(2)
                 .row("appended to the log", Humanize.bytes(tree.appendedBytes()))
                 .row("flushed to tables", written(tree.flushedBytes(), tree.flushes(), "memtable"))
-                .row("merged", written(tree.mergeWrittenBytes(), tree.mergeSteps(), "step"))
+                .row("compacted", written(tree.mergeWrittenBytes(), tree.mergeSteps(), "step"))
                 .row("write amplification", amplification(tree))
-                .row("debt", debt(tree.debt()))
+                .row("compaction debt", debt(tree.debt()))
                 .row(
-                        "pauses",
+                        "throttling",
                         tree.pausedMicros() == 0
                                 ? NONE
-                                : "writers were slowed for %s in all"
-                                        .formatted(time(tree.pausedMicros())))
+                                : "%s in total".formatted(time(tree.pausedMicros())))
                 .row(
-                        "stops",
+                        "write stalls",
                         tree.stoppedMicros() == 0
                                 ? NONE
-                                : "writers were stopped for %s in all, %s at most"
+                                : "%s in total, %s at most"
                                         .formatted(
                                                 time(tree.stoppedMicros()),
                                                 time(tree.stopMicrosMax())));
@@ -163,11 +162,9 @@ final class StatsText {
 
     private static String debt(double debt) {
         return debt == 0
-                ? "none: flushes and merges keep up"
+                ? "none: flushes and compactions keep up"
                 : String.format(
-                        Locale.ROOT,
-                        "%.2f: flushes and merges fall behind, writers are slowed",
-                        debt);
+                        Locale.ROOT, "%.2f: background work is behind, writes are throttled", debt);
     }
 
     private static String time(long micros) {

@@ -77,8 +77,7 @@ final class TreeDrawing {
                     style.dim(
                             "  "
                                     + DEAD
-                                    + " is not in use: it was merged, overwritten or deleted, or"
-                                    + " has expired"));
+                                    + " is dead space: already compacted, overwritten, deleted or expired"));
         }
         return lines;
     }

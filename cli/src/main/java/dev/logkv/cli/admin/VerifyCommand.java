@@ -20,14 +20,14 @@ import picocli.CommandLine.ParentCommand;
         name = "verify",
         header = "Read and check every file of a store.",
         description = {
-            "Checks all checksums, the order of the operations, and that manifest, tables and log"
-                    + " fit together. Changes nothing. The store must not be open. To find out"
-                    + " whether it is, verify opens the file LOCK for writing.",
-            "Prints a line for each damaged part: the file, the offset and, if known, how many"
-                    + " operations cannot be read and on which keys. The exit code is then 3. Lines"
-                    + " that begin with 'note' are not about damage, but for example about an"
-                    + " incomplete write that a crash left, or a file that the next open deletes.",
-            "'logkv repair' copies the undamaged data into a new store."
+            "Verifies all checksums, the order of operations, and that manifest,"
+                    + " tables and log are consistent. Changes nothing. The store must be"
+                    + " closed; to check that, verify opens the file LOCK for writing.",
+            "Prints one line per corrupt region: the file, the offset and, if known,"
+                    + " the number of unreadable operations and their keys. The exit code is"
+                    + " then 3. Lines that start with 'note' are not corruption: for example a"
+                    + " torn write left by a crash, or a file that the next open deletes.",
+            "'logkv repair' copies the intact data into a new store."
         },
         footer = {"", "Examples:", "  logkv verify data", "  logkv verify data --json"})
 public final class VerifyCommand implements Callable<Integer> {
@@ -61,8 +61,8 @@ public final class VerifyCommand implements Callable<Integer> {
                 "%s: %s files, %s, %s operations read"
                         .formatted(
                                 found.isSound()
-                                        ? "sound"
-                                        : "damaged (problems: %s)"
+                                        ? "intact"
+                                        : "corrupt (problems: %s)"
                                                 .formatted(Humanize.count(found.problems().size())),
                                 Humanize.count(found.files()),
                                 Humanize.bytes(found.bytes()),

@@ -24,16 +24,17 @@ import picocli.CommandLine.ParentCommand;
 /** Makes a backup of a store. */
 @Command(
         name = "backup",
-        header = "Make a backup of a store, which may be open.",
+        header = "Back up a store, which may be open.",
         description = {
-            "REPOSITORY is a directory that takes any number of backups of one store. They share"
-                    + " their files, so each takes only the space of what is new.",
-            "The whole store is read and checked, and corrupt copies in REPOSITORY are written again."
-                    + " If the store is damaged, no backup is made, and"
-                    + " the earlier ones stay as they are. If the command is interrupted, run it"
-                    + " again: what was copied is not copied again.",
-            "With --follow, the command runs until Ctrl-C. It copies what is written to the store"
-                    + " about once a second, so the store can be restored to any moment, also if"
+            "REPOSITORY is a directory that holds any number of backups of one store."
+                    + " Backups are incremental: they share files, so each takes space only for"
+                    + " new data.",
+            "The whole store is read and verified, and corrupt files in REPOSITORY"
+                    + " are rewritten. If the store is corrupt, no backup is made and earlier"
+                    + " backups are unchanged. If the command is interrupted, run it again; it"
+                    + " skips what it already copied.",
+            "With --follow, the command copies new writes about once a second until"
+                    + " Ctrl-C. The store can then be restored to any point in time, even if"
                     + " its disk is lost."
         },
         footer = {
@@ -54,15 +55,15 @@ public final class BackupCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             paramLabel = "REPOSITORY",
-            description = "Directory for the backups, new or with backups of this store.")
+            description = "Backup directory: new, or with earlier backups of this store.")
     private Path repository;
 
     @Option(
             names = "--keep",
             paramLabel = "N",
             description =
-                    "Keep the newest N backups, and delete older ones. Those that a bulk load has"
-                            + " forced do not count. Default: keep all.")
+                    "Keep the newest N backups and delete older ones. Extra backups triggered"
+                            + " by a bulk load do not count. Default: keep all.")
     private @Nullable Integer keep;
 
     @Option(
@@ -70,37 +71,38 @@ public final class BackupCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "Have the store keep up to SIZE of its log for the next backup, such as 500M or"
-                            + " 2G. Then all moments between the two can be restored. 0 ends that.")
+                    "Make the store retain up to SIZE of its log for the next backup, such as"
+                            + " 500M or 2G, so that any point in time between the two backups can be"
+                            + " restored. 0 turns this off.")
     private @Nullable Long keepLog;
 
     @Option(
             names = "--adopt",
             description =
-                    "This store is a copy that replaces the one in the backups: accept it, and"
-                            + " let --keep delete the earlier backups as its own. Needed once.")
+                    "Accept this store as the replacement of the one that was backed up, and"
+                            + " let --keep delete the earlier backups too. Needed only once.")
     private boolean adopt;
 
-    @Option(names = "--follow", description = "Go on until Ctrl-C.")
+    @Option(names = "--follow", description = "Back up continuously until Ctrl-C.")
     private boolean follow;
 
     @Option(
             names = "--every",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "With --follow: time from one backup to the next. Default: 1h.")
+            description = "With --follow: interval between backups. Default: 1h.")
     private @Nullable Duration every;
 
     @Override
     public Integer call() {
         if (keep != null && keep < 1) {
-            throw CommandFailure.usage("--keep of " + keep + ", at least 1");
+            throw CommandFailure.usage("--keep is " + keep + "; must be at least 1");
         }
         if (every != null && !follow) {
             throw CommandFailure.usage("--every needs --follow");
         }
         if (keepLog != null && follow) {
-            throw CommandFailure.usage("--follow has the store keep its log; leave out --keep-log");
+            throw CommandFailure.usage("--follow already retains the log; omit --keep-log");
         }
         Path directory = store.existingDirectory();
         Backup backup = adopt ? Backup.in(repository).adopting() : Backup.in(repository);
@@ -130,7 +132,7 @@ public final class BackupCommand implements Callable<Integer> {
             }
             if (pruned.backups() > 0 && !quiet.isSet()) {
                 out.line(
-                        "deleted %s older backups, %s are free again"
+                        "deleted %s older backups, reclaimed %s"
                                 .formatted(
                                         Humanize.count(pruned.backups()),
                                         Humanize.bytes(pruned.bytes())));

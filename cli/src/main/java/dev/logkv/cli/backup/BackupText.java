@@ -33,7 +33,7 @@ final class BackupText {
     private static String text(Backup.Entry newest) {
         return "%s up to backup %s"
                 .formatted(
-                        newest.source().isEmpty() ? "line " + newest.line() : newest.source(),
+                        newest.source().isEmpty() ? "timeline " + newest.line() : newest.source(),
                         newest.number());
     }
 

@@ -21,13 +21,15 @@ import picocli.CommandLine.ParentCommand;
 /** Lists the backups in a directory. */
 @Command(
         name = "backups",
-        header = "List the backups in a directory, and what can be restored.",
+        header = "List backups and the points in time that can be restored.",
         description = {
-            "A restored store goes on in another line of history. After the table come the moments"
-                    + " that 'logkv restore --until' accepts. All times are UTC.",
-            "With --verify, every file that the backups need is read and compared with its"
-                    + " checksum. If anything is damaged or missing, the exit code is 3, and the"
-                    + " last line says which backups can be restored. Without any backup it is 2."
+            "The table of backups is followed by the time ranges that 'logkv restore"
+                    + " --until' accepts. A restored store continues on a new timeline. All"
+                    + " times are UTC.",
+            "With --verify, every file that the backups need is read and checked"
+                    + " against its checksum. If a file is corrupt or missing, the exit code is"
+                    + " 3, and the last line lists the backups that can still be restored. If"
+                    + " there is no backup, the exit code is 2."
         },
         footer = {
             "",
@@ -39,10 +41,10 @@ public final class BackupsCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
 
-    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Directory with the backups.")
+    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Backup directory.")
     private Path repository;
 
-    @Option(names = "--verify", description = "Read and check all files.")
+    @Option(names = "--verify", description = "Read and verify all files.")
     private boolean verify;
 
     @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -73,7 +75,8 @@ public final class BackupsCommand implements Callable<Integer> {
 
     private void print(Backup.Listing listing, Backup.@Nullable Verified verified, Output out) {
         var table =
-                Table.aligningLeft(0).header("backup", "made", "sequence", "as of", "size", "line");
+                Table.aligningLeft(0)
+                        .header("backup", "created", "sequence", "as of", "size", "timeline");
         for (Backup.Entry backup : listing.backups()) {
             table.row(
                     Humanize.count(backup.number()),
@@ -86,7 +89,7 @@ public final class BackupsCommand implements Callable<Integer> {
         table.render(Style.of(context.streams())).forEach(out::line);
         for (Backup.Span span : listing.spans().reversed()) {
             out.line(
-                    "any moment from %s to %s (sequence %s to %s, line %s)"
+                    "any point in time from %s to %s (sequence %s to %s, timeline %s)"
                             .formatted(
                                     span.first(),
                                     span.last(),
@@ -102,13 +105,13 @@ public final class BackupsCommand implements Callable<Integer> {
     }
 
     private static String words(Backup.Problem problem) {
-        return "%s is damaged at offset %s: %s; %s"
+        return "%s is corrupt at offset %s: %s; %s"
                 .formatted(
                         problem.file(),
                         problem.offset(),
                         problem.problem(),
                         problem.backups().isEmpty()
-                                ? "it has moments between backups"
+                                ? "needed for points in time between backups"
                                 : "needed by backup " + numbers(problem.backups()));
     }
 
@@ -118,9 +121,9 @@ public final class BackupsCommand implements Callable<Integer> {
                         .formatted(
                                 Humanize.count(verified.files()), Humanize.bytes(verified.bytes()));
         if (verified.isSound()) {
-            return "sound: " + read;
+            return "intact: " + read;
         }
-        return "damaged (problems: %s): %s; %s"
+        return "corrupt (problems: %s): %s; %s"
                 .formatted(
                         Humanize.count(verified.problems().size()),
                         read,

@@ -17,12 +17,12 @@ import picocli.CommandLine.ParentCommand;
 /** Copies a store as it is now. */
 @Command(
         name = "checkpoint",
-        header = "Copy a store as it is now into a new directory.",
+        header = "Create a consistent copy of a store in a new directory.",
         description = {
-            "On the same device this takes a moment, and little space: the copy shares all files"
-                    + " but those of the log. It is a store of its own, and what happens to one of"
-                    + " the two does not change the other.",
-            "The store may be open in another process, which goes on meanwhile."
+            "On the same file system this is fast and takes little space, because all"
+                    + " files except the log are hard-linked. The checkpoint is an independent"
+                    + " store: changes to either store do not affect the other.",
+            "The store may be open in another process, which can keep writing."
         },
         footer = {"", "Examples:", "  logkv checkpoint data copies/monday"})
 public final class CheckpointCommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ public final class CheckpointCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             paramLabel = "TARGET",
-            description = "Directory for the copy, new or empty.")
+            description = "Directory for the checkpoint, new or empty.")
     private Path target;
 
     @Override
@@ -50,7 +50,7 @@ public final class CheckpointCommand implements Callable<Integer> {
     }
 
     private static String words(Checkpoint made) {
-        return "copied to %s in %s: %s shared, %s copied"
+        return "copied to %s in %s: %s hard-linked, %s copied"
                 .formatted(
                         made.directory(),
                         Humanize.time(made.duration().toNanos()),

@@ -56,8 +56,8 @@ final class ContinuousBackup {
             if (told == 0) {
                 BackupText.warning(backup.list()).ifPresent(streams::say);
                 streams.say(
-                        "each backup grows until the next one begins; to restore the state that a"
-                                + " line below reports, use its sequence number");
+                        "each backup grows until the next one starts; to restore the state"
+                                + " reported on a line below, use its sequence number");
             }
             told = made.number();
             streams.out().line(BackupText.summary(made, repository));

@@ -25,16 +25,17 @@ import picocli.CommandLine.ParentCommand;
 /** Makes a store of a backup. */
 @Command(
         name = "restore",
-        header = "Restore a store from its backups, as it was at any moment that they have.",
+        header = "Restore a store from a backup, or to a point in time.",
         description = {
-            "Without an option, the newest backup is restored. Everything that is needed is read"
-                    + " and checked before the store is written. If the command fails, TARGET is as"
-                    + " it was before. If it is interrupted, run it again.",
-            "'logkv backups' lists the moments that can be restored. A restored store goes on in"
-                    + " another line of history, so that a moment can be in several. A time that"
-                    + " is ambiguous, for example because a clock was wrong, is refused.",
-            "To put a store back to an earlier moment, stop the program that uses it, restore into"
-                    + " a new directory, and give that the place of the old one."
+            "By default, the newest backup is restored. All needed files are read and"
+                    + " verified before the store is written. If the command fails, TARGET is"
+                    + " unchanged. If it is interrupted, run it again.",
+            "'logkv backups' lists the points in time that can be restored. A"
+                    + " restored store continues on a new timeline, so one point in time can"
+                    + " exist on several timelines. An ambiguous time, for example after a"
+                    + " clock error, is refused.",
+            "To roll a store back, stop the program that uses it, restore into a new"
+                    + " directory, and replace the old directory with it."
         },
         footer = {
             "",
@@ -47,7 +48,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
 
-    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Directory with the backups.")
+    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Backup directory.")
     private Path repository;
 
     @Parameters(
@@ -66,17 +67,17 @@ public final class RestoreCommand implements Callable<Integer> {
                 paramLabel = "TIME",
                 converter = TimeConverter.class,
                 description =
-                        "Restore everything that was written up to this time, and nothing later."
-                                + " Without a zone, it is UTC. A date is its beginning.")
+                        "Restore all writes up to this time. The default zone is UTC, and a date"
+                                + " means the start of that day.")
         private @Nullable Instant time;
 
         @Option(
                 names = "--sequence",
                 paramLabel = "N",
-                description = "Restore no operation with a greater sequence number.")
+                description = "Restore no operation with a sequence number above N.")
         private @Nullable Long sequence;
 
-        @Option(names = "--backup", paramLabel = "N", description = "Restore this backup.")
+        @Option(names = "--backup", paramLabel = "N", description = "Restore backup N.")
         private @Nullable Long backup;
     }
 
@@ -84,8 +85,9 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--line",
             paramLabel = "N",
             description =
-                    "With --until or --sequence: the line of history to look in. Default: the one"
-                            + " in use at that time, or the newest that begins before that sequence number.")
+                    "With --until or --sequence: the timeline to restore from. Default: the"
+                            + " one in use at that time, or the newest that starts before that sequence"
+                            + " number.")
     private @Nullable Integer line;
 
     @Mixin private QuietArgument quiet;
@@ -145,7 +147,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!others.isEmpty()) {
             context.streams()
                     .say(
-                            "this is line %s of history; the moment is in another one, too: %s"
+                            "restored from timeline %s; this sequence number also exists on others: %s"
                                     .formatted(own, others));
         }
     }

@@ -21,8 +21,8 @@ import picocli.CommandLine.ParentCommand;
 /** Lists the buckets. */
 @Command(
         name = "buckets",
-        header = "List the buckets, and how many entries each has.",
-        description = "Large numbers are estimates: 'about 1,200,000'.",
+        header = "List the buckets and their entry counts.",
+        description = "Large counts are estimates, shown as 'about 1,200,000'.",
         footer = {
             "",
             "Examples:",
@@ -38,12 +38,12 @@ public final class BucketsCommand implements Callable<Integer> {
     @ParentCommand private CommandContext context;
     @Mixin private StoreDirectory store;
 
-    @Option(names = "--exact", description = "Count the entries one by one.")
+    @Option(names = "--exact", description = "Count exactly, by scanning every bucket.")
     private boolean exact;
 
     @Option(
             names = NAMES,
-            description = "Only the names, one on each line, without the default bucket.")
+            description = "Print only the names, one per line, without the default bucket.")
     private boolean namesOnly;
 
     @Override

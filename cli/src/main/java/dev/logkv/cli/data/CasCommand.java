@@ -22,10 +22,11 @@ import picocli.CommandLine.ParentCommand;
 /** Replaces a value if it is the expected one. */
 @Command(
         name = "cas",
-        header = "Replace a value if it is the expected one.",
+        header = "Compare and set: replace a value if it is the expected one.",
         description =
-                "Compares and sets in one step. The exit code is 0 if the value was replaced, and 1"
-                        + " if another value is there, or none; nothing is changed then.",
+                "The comparison and the write are atomic. The exit code is 0 if the value"
+                        + " was replaced. If the current value differs or is missing, nothing is"
+                        + " written and the exit code is 1.",
         footer = {
             "",
             "Examples:",
@@ -38,7 +39,7 @@ public final class CasCommand implements Callable<Integer> {
     /** What must be there. */
     private static final class Expected {
 
-        @Option(names = "--expect", paramLabel = "VALUE", description = "Value that must be there.")
+        @Option(names = "--expect", paramLabel = "VALUE", description = "Expected current value.")
         private @Nullable String value;
 
         @Option(names = "--absent", description = "The key must not exist.")
@@ -83,7 +84,9 @@ public final class CasCommand implements Callable<Integer> {
             return context.absent(
                     isNew
                             ? "nothing stored: the key '" + key + "' exists"
-                            : "nothing stored: '" + key + "' has another value, or does not exist");
+                            : "nothing stored: '"
+                                    + key
+                                    + "' has a different value, or does not exist");
         }
     }
 }

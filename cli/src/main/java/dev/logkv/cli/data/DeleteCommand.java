@@ -34,13 +34,12 @@ import picocli.CommandLine.ParentCommand;
         name = "delete",
         header = "Remove keys or a range of keys.",
         description = {
-            "Removes all of the given keys, or none if it fails. A key that does not exist is not"
-                    + " an error.",
-            "--prefix, --from and --to remove a whole range of keys in one operation. If you give"
-                    + " several, only keys that meet all of them are removed. 'logkv scan' with the"
-                    + " same options shows these keys.",
-            "Says on standard error how many keys there were. For a large range, that is an"
-                    + " estimate."
+            "Removes the given keys atomically. A key that does not exist is not an" + " error.",
+            "--prefix, --from and --to remove a range with a single range deletion."
+                    + " If you give several, a key must match all of them. To preview the keys,"
+                    + " run 'logkv scan' with the same options.",
+            "Prints the number of removed keys on standard error; for a large range"
+                    + " it is an estimate."
         },
         footer = {
             "",

@@ -17,14 +17,14 @@ import picocli.CommandLine.Parameters;
         name = "drop",
         header = "Remove a bucket and everything in it.",
         description =
-                "Takes no longer for a large bucket than for a small one. The default bucket cannot"
-                        + " be dropped; 'logkv delete --all' empties it.",
+                "The time does not depend on the size of the bucket. The default bucket"
+                        + " cannot be dropped; 'logkv delete --all' empties it.",
         footer = {"", "Examples:", "  logkv drop data trades"})
 public final class DropCommand implements Callable<Integer> {
 
     @Mixin private StoreArguments store;
 
-    @Parameters(index = "1", paramLabel = BucketArguments.BUCKET, description = "Name of it.")
+    @Parameters(index = "1", paramLabel = BucketArguments.BUCKET, description = "Bucket to drop.")
     private String name;
 
     @Mixin private SyncArgument sync;

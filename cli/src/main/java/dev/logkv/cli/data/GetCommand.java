@@ -25,8 +25,8 @@ import picocli.CommandLine.ParentCommand;
         name = "get",
         header = "Print the value of a key.",
         description =
-                "Prints the bytes of the value as they are, and then a newline. If the key or the"
-                        + " bucket does not exist, no value is printed and the exit code is 1.",
+                "Prints the raw bytes of the value, followed by a newline. If the key or"
+                        + " the bucket does not exist, no value is printed and the exit code is 1.",
         footer = {
             "",
             "Examples:",

@@ -26,16 +26,16 @@ import picocli.CommandLine.ParentCommand;
         name = "incr",
         header = "Add a number to a counter and print the result.",
         description =
-                "The counter is decimal text like 42. A key that does not exist counts as 0. The"
-                        + " counter does not expire, even if the value did, unless --ttl or"
-                        + " --keep-ttl is given.",
+                "The counter is stored as decimal text, such as 42. A missing key counts"
+                        + " as 0. Any existing expiry time is removed, unless --ttl or --keep-ttl"
+                        + " is given.",
         footer = {
             "",
             "Examples:",
             "  logkv incr data visits",
             "  logkv incr data visits 10",
             "  logkv incr data requests --keep-ttl --ttl 1m",
-            "  logkv incr data stock -- -3             what begins with a dash comes after --"
+            "  logkv incr data stock -- -3             write -- before a negative" + " number"
         })
 public final class IncrCommand implements Callable<Integer> {
 
@@ -53,14 +53,12 @@ public final class IncrCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "BY",
             defaultValue = "1",
-            description = "Whole number to add. Default: 1.")
+            description = "Integer to add. Default: 1.")
     private long by;
 
     @Option(
             names = "--binary",
-            description =
-                    "The counter is eight bytes with the highest first, as Bucket.add of the library"
-                            + " stores it.")
+            description = "The counter is an 8-byte big-endian integer, as Bucket.add stores it.")
     private boolean binary;
 
     @Mixin private BucketArguments bucket;
@@ -109,9 +107,9 @@ public final class IncrCommand implements Callable<Integer> {
         String text = new String(value, StandardCharsets.ISO_8859_1);
         if (!DECIMAL.matcher(text).matches()) {
             throw CommandFailure.unusable(
-                    "the value under '%s' is not a whole number in decimal text; --binary is for"
+                    "the value under '%s' is not an integer in decimal text; --binary is for"
                                     .formatted(key)
-                            + " counters of eight bytes");
+                            + " 8-byte counters");
         }
         try {
             return Long.parseLong(text);

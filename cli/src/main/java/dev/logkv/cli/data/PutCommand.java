@@ -25,14 +25,14 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "put",
         header = "Store a value under a key.",
-        description = "Replaces the value that was there. Creates the store if it does not exist.",
+        description = "Overwrites any existing value. Creates the store if it does not exist.",
         footer = {
             "",
             "Examples:",
             "  logkv put data btc 4411.99",
             "  logkv put data visit/42 open --bucket web --ttl 30m",
             "  logkv put data photo - < photo.jpg",
-            "  logkv put data -- -key -value           what begins with a dash comes after --"
+            "  logkv put data -- -key -value           write -- before a leading dash"
         })
 public final class PutCommand implements Callable<Integer> {
 
@@ -47,7 +47,7 @@ public final class PutCommand implements Callable<Integer> {
     @Parameters(
             index = "2",
             paramLabel = "VALUE",
-            description = "Value, up to 1 GiB, or '-' for the bytes of standard input.")
+            description = "Value, up to 1 GiB, or '-' to read it from standard input.")
     private String value;
 
     @Mixin private BucketArguments bucket;

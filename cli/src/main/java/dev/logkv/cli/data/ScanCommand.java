@@ -21,11 +21,12 @@ import picocli.CommandLine.ParentCommand;
         name = "scan",
         header = "Print a range of entries.",
         description = {
-            "Prints one entry per line, in the order of the keys: key, tab, value.",
+            "Prints one entry per line in key order: key, tab, value.",
             "Control characters, backslashes and bytes that are not text appear as \\t, \\n, \\r,"
                     + " \\\\ and \\xNN.",
-            "Keys are sorted by their bytes. So decimal numbers are in numeric order only if all"
-                    + " have the same number of digits, like timestamps in milliseconds."
+            "Keys are sorted bytewise, so decimal numbers are in numeric order only"
+                    + " if they have the same number of digits, like timestamps in"
+                    + " milliseconds."
         },
         footer = {
             "",
@@ -42,7 +43,7 @@ public final class ScanCommand implements Callable<Integer> {
     @Mixin private RangeArguments keys;
     @Mixin private HexArgument hex;
 
-    @Option(names = "--keys", description = "Print the keys alone.")
+    @Option(names = "--keys", description = "Print only the keys.")
     private boolean keysOnly;
 
     @Override

@@ -84,8 +84,8 @@ public final class Demo {
         line("");
         line(
                 isGood
-                        ? style.good("Every acknowledged write is there, and none is damaged.")
-                        : style.bad("Acknowledged writes are missing or damaged; see above."));
+                        ? style.good("Every acknowledged write survived, and none is corrupt.")
+                        : style.bad("Acknowledged writes are missing or corrupt; see above."));
         out.flush();
         return isGood;
     }
@@ -96,7 +96,7 @@ public final class Demo {
 
     private void note(Event event) {
         if (event instanceof Event.TailCut cut) {
-            cuts.add("incomplete write cut off at " + Humanize.count(cut.offset()));
+            cuts.add("torn tail truncated at " + Humanize.count(cut.offset()));
         }
     }
 
@@ -118,7 +118,7 @@ public final class Demo {
         }
         var table = latencyTable();
         addRow(table, "survives a killed process", buffered);
-        addRow(table, "survives a loss of power", synced);
+        addRow(table, "survives a power loss", synced);
         print(table);
     }
 
@@ -166,7 +166,7 @@ public final class Demo {
         line(
                 "  The first scan took "
                         + Humanize.time(firstScan)
-                        + ", because it sorts what was written before.");
+                        + ", because it sorts the recent writes.");
         showMarket(market, symbols);
     }
 
@@ -202,7 +202,7 @@ public final class Demo {
                                 "acknowledged",
                                 "found",
                                 "lost",
-                                "damaged",
+                                "corrupt",
                                 "reopened in",
                                 "");
         boolean isGood = true;
@@ -248,12 +248,12 @@ public final class Demo {
     }
 
     private boolean compare(FollowingCopy copy, LogKV db) {
-        section("Follow: a copy in memory that hears of changes only");
+        section("Change feed: an in-memory replica built only from the feed");
         long entries = copy.entriesIfEqual(db);
         line(
                 entries < 0
-                        ? style.bad("  The copy is not equal to the store.")
-                        : "  After %s batches, the copy has the same %s entries as the store."
+                        ? style.bad("  The replica differs from the store.")
+                        : "  After %s batches, the replica has the same %s entries as the store."
                                 .formatted(
                                         Humanize.count(copy.batches()), Humanize.count(entries)));
         return entries >= 0;
@@ -270,7 +270,7 @@ public final class Demo {
     }
 
     private static Table latencyTable() {
-        return Table.aligningLeft(1).header("", "count", "rate", "p50", "p99", "p99.9", "longest");
+        return Table.aligningLeft(1).header("", "count", "rate", "p50", "p99", "p99.9", "max");
     }
 
     private static void addRow(Table table, String name, Latencies latencies) {

@@ -20,18 +20,19 @@ import picocli.CommandLine.ParentCommand;
 /** Shows what a store does, on a feed of market trades. */
 @Command(
         name = "demo",
-        header = "Show what a store does, with a feed of market trades.",
+        header = "Run a demo on a feed of market trades.",
         description = {
-            "Writes trades and reads them. Then it kills a writing process with kill -9 and checks"
-                    + " that every acknowledged write is still there, that no transaction was applied"
-                    + " in part, and that a copy which followed the changes is equal. Takes well"
-                    + " under a minute. The exit code is 1 if anything is missing or damaged."
+            "Writes and reads trades. Then it kills a writing process with kill -9,"
+                    + " and checks that every acknowledged write survived, that no transaction"
+                    + " was partially applied, and that a replica built from the change feed"
+                    + " equals the store. Takes well under a minute. The exit code is 1 if"
+                    + " anything is missing or corrupt."
         },
         footer = {
             "",
             "Examples:",
             "  logkv demo",
-            "  logkv demo --seed 7 --dir market       keeps the store, for a closer look",
+            "  logkv demo --seed 7 --dir market       keeps the store for inspection",
             "  logkv demo --trades trades.csv"
         })
 public final class DemoCommand implements Callable<Integer> {
@@ -51,8 +52,8 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             description =
-                    "How many trades to write before the first kill. Default: 300,000, or as many"
-                            + " as the file has.")
+                    "Number of trades to write before the first kill. Default: 300,000, or"
+                            + " all trades of the file.")
     private @Nullable Integer count;
 
     @Option(
@@ -74,7 +75,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (count != null && count < 1) {
-            throw CommandFailure.usage("--count of " + count + ", at least 1");
+            throw CommandFailure.usage("--count is " + count + "; must be at least 1");
         }
         FeedSource source =
                 trades == null ? new FeedSource.Simulated(seed) : FeedSource.FromFile.read(trades);

@@ -51,7 +51,7 @@ public sealed interface FeedSource {
 
         @Override
         public String description() {
-            return "%s, %s trades; when they are used up, they are repeated with later times"
+            return "%s, %s trades, then repeated with later times"
                     .formatted(file, Humanize.count(usualCount));
         }
 

@@ -76,7 +76,7 @@ final class TradeFile {
         } catch (NumberFormatException e) {
             throw BadRecordException.finalAt(
                     rows.place(),
-                    "timestamp_ms and trade_id must be whole numbers, price and amount numbers");
+                    "timestamp_ms and trade_id must be integers, and price and amount numbers");
         }
     }
 }

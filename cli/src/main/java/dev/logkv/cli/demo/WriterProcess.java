@@ -77,7 +77,7 @@ final class WriterProcess {
             throw new IOException(
                     String.format(
                             Locale.ROOT,
-                            "the writing process ended by itself after %,d acknowledgements",
+                            "the writing process exited unexpectedly after %,d acknowledgements",
                             last));
         }
         return last;

@@ -92,7 +92,9 @@ public final class AppliedChanges {
         String problem = incompleteness(db, snapshot);
         if (problem != null) {
             throw CommandFailure.unusable(
-                    problem + "; complete it first, or export single buckets to get what it has");
+                    problem
+                            + "; complete it first, or export single buckets to get their partial"
+                            + " contents");
         }
     }
 
@@ -140,7 +142,7 @@ public final class AppliedChanges {
         if (!isSnapshot && store != null && source != null && !store.equals(source)) {
             throw BadRecordException.finalAt(
                     place,
-                    "these changes are of store %s, and this is a copy of %s; begin again with 'changes --from all'"
+                    "these changes come from store %s, but this is a copy of %s; start again with 'changes --from all'"
                             .formatted(source, store));
         }
         if (isPlain && lacksPiecesBefore(commit.position())) {
@@ -155,7 +157,7 @@ public final class AppliedChanges {
         if (!isSnapshot && commit.after() > sequence) {
             throw gap(
                     place,
-                    "the changes after %s are missing, these come after %s"
+                    "the changes after %s are missing; the input continues after %s"
                             .formatted(sequence, commit.after()));
         }
         return isPlain
@@ -167,7 +169,7 @@ public final class AppliedChanges {
     private BadRecordException gap(String place, String problem) {
         return BadRecordException.finalAt(
                 place,
-                "%s; begin again with 'changes --from all'%s"
+                "%s; start again with 'changes --from all'%s"
                         .formatted(problem, isCopy ? "" : " and a new directory"));
     }
 
@@ -217,7 +219,7 @@ public final class AppliedChanges {
     void checkReplaceable() {
         if (!isCopy && (db.first() != null || !db.bucketNames().isEmpty())) {
             throw new IllegalArgumentException(
-                    "this store is no copy, and everything in it would be replaced: name a new"
+                    "this store is not a copy, and all its data would be replaced; use a new"
                             + " directory for the copy");
         }
     }

@@ -19,15 +19,15 @@ import picocli.CommandLine.ParentCommand;
 /** Keeps a store in step with another one. */
 @Command(
         name = "apply",
-        header = "Bring the changes of another store into this one.",
+        header = "Replicate the changes of another store into this one.",
         description = {
-            "Reads what 'logkv changes' prints. With each batch the store remembers its number, so a"
-                    + " batch that comes again does nothing. If one is missing, nothing more is"
-                    + " stored, and the exit code is 5.",
-            "What 'logkv changes' prints first without --from replaces everything in this store."
-                    + " If the input ends inside that part, or inside a bulk load, the copy is"
-                    + " incomplete and the exit code is 5.",
-            "Also reads what 'logkv export --all' writes, into a new or empty store."
+            "Reads the output of 'logkv changes'. Each batch is stored together with"
+                    + " its sequence number, so a repeated batch is ignored. If a batch is"
+                    + " missing, the command stops with exit code 5.",
+            "Without --from, 'logkv changes' starts with a snapshot, which replaces"
+                    + " all data in this store. If the input ends inside the snapshot or inside"
+                    + " a bulk load, the copy is incomplete and the exit code is 5.",
+            "Also loads the output of 'logkv export --all' into a new or empty store."
         },
         footer = {
             "",
@@ -53,8 +53,8 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(
             names = "--last",
             description =
-                    "Only print the number of the last batch that this store has, for 'logkv changes"
-                            + " --from'; its position, if it came with one.")
+                    "Only print where 'logkv changes --from' must resume: the position of the"
+                            + " last applied batch if it had one, otherwise its sequence number.")
     private boolean last;
 
     @Mixin private SyncArgument sync;

@@ -72,7 +72,7 @@ final class BatchFile {
             throw new UncheckedIOException(e);
         } catch (BadRecordException | IllegalArgumentException e) { // the latter: a batch too large
             String message =
-                    "%s: %s; nothing of its batch is stored; batches stored before it: %s"
+                    "%s: %s; its batch was not stored; batches stored before it: %s"
                             .formatted(file, e.getMessage(), Humanize.count(writer.batches()));
             throw e instanceof BadRecordException bad
                     ? CommandFailure.of(bad, message)
@@ -89,7 +89,8 @@ final class BatchFile {
         if (writer.hasCutBatch()) {
             streams.say(
                     file
-                            + ": the last batch has no commit line and was not stored; 'apply --last' says where to continue");
+                            + ": the last batch has no commit line and was not stored; 'apply --last'"
+                            + " prints where to resume");
         }
     }
 

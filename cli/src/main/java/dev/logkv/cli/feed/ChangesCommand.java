@@ -22,15 +22,16 @@ import picocli.CommandLine.ParentCommand;
 /** Prints what is written to a store, batch by batch. */
 @Command(
         name = "changes",
-        header = "Print what is written to a store, as JSON lines.",
+        header = "Print the change feed of a store as JSON lines.",
         description = {
-            "Prints every batch once, whole and in order, in the lines that 'logkv write' reads."
-                    + " 'logkv apply' keeps another store in step with them. The store may be open in"
-                    + " another process. A batch comes when it is durable, about a second after it"
-                    + " was written.",
-            "With --name the next call goes on where this one has ended, and the store keeps its log"
-                    + " until then: up to 1 GiB, and for seven days. If it could not keep all, the"
-                    + " exit code is 4, and '--from all' begins again. A name has one consumer at a time."
+            "Prints each batch once, complete and in order, in the format that 'logkv"
+                    + " write' reads. 'logkv apply' replicates the batches into another store."
+                    + " The store may be open in another process. A batch appears once it is"
+                    + " durable, about a second after it was written.",
+            "With --name, the next call resumes where this one ended, and the store"
+                    + " retains its log until then, up to 1 GiB and seven days. If changes were"
+                    + " discarded in between, the exit code is 4; start again with '--from"
+                    + " all'. A named feed has one consumer at a time."
         },
         footer = {
             "",
@@ -54,11 +55,10 @@ public final class ChangesCommand implements Callable<Integer> {
             paramLabel = "PLACE",
             converter = FeedStartConverter.class,
             description =
-                    "Where to begin: 'all' for what the store has and what comes then, 'now', 'oldest'"
-                            + " for the oldest change that is left, or the number or position"
-                            + " of a commit line, to"
-                            + " go on after it. A known name goes on where it was, unless this is"
-                            + " 'all', a number or a position. Default: all.")
+                    "Where to start: 'all' (a snapshot, then all later changes), 'now',"
+                            + " 'oldest' (the oldest retained change), or after the sequence number or"
+                            + " position of a commit line. An existing named feed resumes where it"
+                            + " ended, unless this is 'all', a number or a position. Default: all.")
     private FeedStartConverter.@Nullable From from;
 
     @Option(
@@ -68,10 +68,10 @@ public final class ChangesCommand implements Callable<Integer> {
                             + " and is refused by any other store. Implied by a position in --from.")
     private boolean positions;
 
-    @Option(names = "--follow", description = "Go on until Ctrl-C, as more is written.")
+    @Option(names = "--follow", description = "Wait for new changes until Ctrl-C.")
     private boolean follow;
 
-    @Option(names = "--drop", description = "Forget the name, and print nothing.")
+    @Option(names = "--drop", description = "Delete the named feed, and print nothing.")
     private boolean drop;
 
     @Override

@@ -38,7 +38,8 @@ final class FeedStartConverter implements ITypeConverter<FeedStartConverter.From
             throw new TypeConversionException(
                     "'"
                             + text
-                            + "' is no place; use all, now, oldest or the number or position of a commit line");
+                            + "' is not a feed start; use all, now, oldest, or the number or position"
+                            + " of a commit line");
         }
     }
 }

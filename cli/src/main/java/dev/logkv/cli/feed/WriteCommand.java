@@ -15,10 +15,11 @@ import picocli.CommandLine.ParentCommand;
 /** Applies the batches of a file. */
 @Command(
         name = "write",
-        header = "Apply batches of operations, each of them all or nothing.",
+        header = "Apply atomic batches of operations from a file.",
         description = {
-            "Reads JSON lines. Each line is an operation, or ends a batch. What is left at the end"
-                    + " of the file is a batch, too. Creates the store if it does not exist.",
+            "Reads JSON lines. Each line is an operation or a commit line, which ends"
+                    + " a batch. The end of the file also ends a batch. Creates the store if it"
+                    + " does not exist.",
             "",
             "  {\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}",
             "  {\"op\":\"delete\",\"key\":\"k\"}",
@@ -26,14 +27,14 @@ import picocli.CommandLine.ParentCommand;
             "  {\"commit\":1}",
             "  {\"op\":\"dropBucket\",\"bucket\":\"b\"}",
             "",
-            "All operations can have \"bucket\"; without it they work on the default bucket. A put"
-                    + " can have \"expires\", a time like 2030-12-01T10:15:00Z. A deleteRange has"
-                    + " \"prefix\", \"from\" and \"to\", or \"all\":true. For bytes that are not text"
-                    + " there are \"keyHex\", \"valueHex\", \"prefixHex\", \"fromHex\" and"
-                    + " \"toHex\". A dropBucket must be the only operation of its batch, and so"
-                    + " must {\"op\":\"clear\"}, which removes everything.",
-            "A malformed line ends the work. Nothing of its batch is stored, but all batches before"
-                    + " it are."
+            "Every operation accepts \"bucket\"; the default is the default bucket. A"
+                    + " put accepts \"expires\", a time such as 2030-12-01T10:15:00Z. A"
+                    + " deleteRange takes \"prefix\", \"from\" and \"to\", or \"all\":true. For"
+                    + " binary data, use \"keyHex\", \"valueHex\", \"prefixHex\", \"fromHex\""
+                    + " and \"toHex\". A dropBucket must be alone in its batch, and so must"
+                    + " {\"op\":\"clear\"}, which deletes all data.",
+            "A malformed line stops the command. Its batch is not stored; all earlier"
+                    + " batches are."
         },
         footer = {
             "",

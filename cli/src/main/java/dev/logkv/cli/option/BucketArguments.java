@@ -16,7 +16,7 @@ public final class BucketArguments {
             names = {"-b", "--bucket"},
             paramLabel = "NAME",
             defaultValue = "",
-            description = "Bucket to work on. Default: the default bucket, which has no name.")
+            description = "Bucket (column family) to use. Default: the unnamed default bucket.")
     private String name;
 
     /** Returns the bucket, and creates it when it does not exist. */

@@ -42,8 +42,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
             throw new TypeConversionException(
                     "'"
                             + text
-                            + "' is not a time; use 500ms, 30s, 10m, 2h, 7d, 1h30m or ISO 8601"
-                            + " like PT1H30M");
+                            + "' is not a duration; use 500ms, 30s, 10m, 2h, 7d, 1h30m or ISO 8601 like"
+                            + " PT1H30M");
         }
     }
 

@@ -20,8 +20,8 @@ public final class StoreArguments extends StoreDirectory {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             description =
-                    "If the store is open elsewhere, wait up to TIME for it, such as 5s. Default:"
-                            + " fail at once.")
+                    "If the store is open elsewhere, wait up to TIME for it, such as 5s."
+                            + " Default: fail immediately.")
     private @Nullable Duration patience;
 
     /** Opens the store, and creates it when there is none. */

@@ -10,9 +10,9 @@ public final class SyncArgument {
     @Option(
             names = "--sync",
             description =
-                    "Wait until each write is on the device. Without this, a write survives a crash"
-                            + " of the process at once, but a power loss only after about a second"
-                            + " or when the store is closed.")
+                    "Fsync each write before continuing. Without this, a write survives a"
+                            + " process crash immediately, but a power loss only after about a second"
+                            + " or once the store is closed.")
     private boolean sync;
 
     public Durability durability() {

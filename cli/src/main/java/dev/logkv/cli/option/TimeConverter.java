@@ -63,9 +63,9 @@ public final class TimeConverter implements ITypeConverter<Instant> {
                     : LocalDateTime.parse(iso).toInstant(ZoneOffset.UTC);
         } catch (DateTimeException e) {
             throw new TypeConversionException(
-                    "'%s' is not a moment%s; use 2026-03-01T14:30:00Z, 2026-03-01 14:30 (UTC),"
+                    "'%s' is not a time%s; use 2026-03-01T14:30:00Z, 2026-03-01 14:30 (UTC),"
                                     .formatted(text, reason(time))
-                            + " 2026-03-01 (its beginning in UTC) or '10m ago'");
+                            + " 2026-03-01 (midnight UTC) or '10m ago'");
         }
     }
 
@@ -83,7 +83,7 @@ public final class TimeConverter implements ITypeConverter<Instant> {
             return ", because the day is missing";
         }
         if (time.matches("\\d{1,2}[./-]\\d{1,2}[./-]\\d{2,4}.*")) {
-            return ", because day and month could be either way round";
+            return ", because the order of day and month is ambiguous";
         }
         return "";
     }

@@ -76,7 +76,7 @@ public final class BadRecordException extends Exception {
                     place,
                     String.format(
                             Locale.ROOT,
-                            "key of %,d bytes, at most %,d",
+                            "key is %,d bytes; the limit is %,d",
                             key.length,
                             LogKV.KEY_BYTES_MAX));
         }
@@ -94,7 +94,7 @@ public final class BadRecordException extends Exception {
                 place,
                 String.format(
                         Locale.ROOT,
-                        "value of %,d bytes, at most %,d",
+                        "value is %,d bytes; the limit is %,d",
                         bytes,
                         LogKV.VALUE_BYTES_MAX));
     }

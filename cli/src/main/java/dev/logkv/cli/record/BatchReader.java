@@ -150,7 +150,7 @@ public final class BatchReader implements Closeable {
             throw bad(
                     String.format(
                             Locale.ROOT,
-                            "bucket name of %,d bytes, at most %,d",
+                            "bucket name is %,d bytes; the limit is %,d",
                             bytes,
                             LogKV.BUCKET_NAME_BYTES_MAX));
         }

@@ -45,7 +45,7 @@ final class BinaryFiles {
                             0,
                             "504b0304",
                             "a ZIP archive or a workbook; unpack it, or save the sheet as CSV"),
-                    hex(0, "d0cf11e0", "an old workbook of Excel (xls); save the sheet as CSV"),
+                    hex(0, "d0cf11e0", "an old Excel workbook (xls); save the sheet as CSV"),
                     hex(0, "1f8b", "compressed with gzip" + UNPACK + ", or send it from zcat"),
                     hex(0, "28b52ffd", "compressed with zstd" + UNPACK),
                     hex(0, "fd377a58", "compressed with xz" + UNPACK),
@@ -124,7 +124,8 @@ final class BinaryFiles {
                 && !isText(start, StandardCharsets.UTF_16LE)
                 && !isText(start, StandardCharsets.UTF_16BE)) {
             throw refusal(
-                    "binary data of an unknown format, not text; the only binary format that is read is --format elixir-log");
+                    "binary data of an unknown format, not text; the only supported binary"
+                            + " format is --format elixir-log");
         }
     }
 

@@ -53,7 +53,7 @@ final class ColumnNames {
             for (int j = 0; j < i; j++) {
                 if (found[j] == found[i]) {
                     throw new IllegalArgumentException(
-                            "'%s' and '%s' are the same column; name it in one way"
+                            "'%s' and '%s' are the same column; name it only once"
                                     .formatted(names.get(j), names.get(i)));
                 }
             }

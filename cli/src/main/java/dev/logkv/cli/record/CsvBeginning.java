@@ -142,7 +142,7 @@ final class CsvBeginning {
                     long line = row.getStartingLineNumber();
                     throw BadRecordException.finalAt(
                             "line " + reading.rows().getFirst().getStartingLineNumber(),
-                            "no such columns as the key has; if line %s names them, use --skip-lines %s"
+                            "the key columns are not in this line; if line %s is the header, use --skip-lines %s"
                                             .formatted(line, line - 1)
                                     + (CsvHeader.areNumbers(headers.getFirst())
                                             ? "; if the table has no header, use --no-header"

@@ -89,8 +89,7 @@ public final class CsvRecords implements RecordReader {
         if (rule.columns().isEmpty()
                 && PAIR_HEADERS.stream().noneMatch(pair -> ColumnNames.areSame(columns, pair))) {
             throw new IllegalArgumentException(
-                    "use --key to say which columns make up the key; the columns are: "
-                            + Excerpt.list(columns));
+                    "use --key to name the key columns; the columns are: " + Excerpt.list(columns));
         }
         return ColumnNames.find(rule.columns(), columns);
     }

@@ -101,7 +101,7 @@ final class CsvRows implements Closeable {
                 place(),
                 text.isAtEnd()
                         ? "a quote is opened and not closed"
-                        : "text after a closing quote; a quote inside of a field is written twice");
+                        : "text after a closing quote; a quote inside a field must be doubled");
     }
 
     /** Returns the row that was read last. */

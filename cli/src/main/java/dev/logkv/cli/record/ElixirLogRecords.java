@@ -86,7 +86,7 @@ public final class ElixirLogRecords implements RecordReader {
     @Override
     public List<String> warnings() {
         return isTorn
-                ? List.of("left out the incomplete last entry at offset " + tornTail().getAsLong())
+                ? List.of("skipped the incomplete last entry at offset " + tornTail().getAsLong())
                 : List.of();
     }
 

@@ -119,7 +119,7 @@ class JsonLines implements Closeable {
     byte[] bytes(String text) throws BadRecordException {
         byte[] bytes = KeyText.bytes(text);
         if (bytes == null) {
-            throw bad("half a surrogate pair, which is not valid text");
+            throw bad("an unpaired surrogate, which is not valid text");
         }
         return bytes;
     }

@@ -96,13 +96,13 @@ public final class JsonlRecords implements RecordReader {
             String part = members.get(name);
             if (part == null && members.isEmpty()) {
                 throw lines.bad(
-                        "no member '%s' for the key, nor any other text or number; a list inside of"
+                        "no member '%s' for the key, and no other string or number; an array nested in"
                                         .formatted(name)
-                                + " an object has to be a file of its own");
+                                + " an object must be extracted into its own file");
             }
             if (part == null) {
                 throw lines.bad(
-                        "no member '%s' for the key; possible are: %s"
+                        "no member '%s' for the key; the members are: %s"
                                 .formatted(name, Excerpt.list(members.keySet())));
             }
             parts.add(part);

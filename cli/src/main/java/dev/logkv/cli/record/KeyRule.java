@@ -75,9 +75,9 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
             if (i > 0 && part.contains(separator)) {
                 throw BadRecordException.finalAt(
                         at(place, i),
-                        "'%s' has '%s' in it, which separates the columns of a key; choose another"
+                        "'%s' contains '%s', which separates the columns of a key; choose another"
                                         .formatted(Excerpt.of(part), separator)
-                                + " text with --key-separator");
+                                + " separator with --key-separator");
             }
             key.append(i == 0 ? "" : separator).append(part);
         }

@@ -84,8 +84,9 @@ final class LdbRecords implements RecordReader {
     static BadRecordException notHex(String place) {
         return BadRecordException.finalAt(
                 place,
-                "not a key and a value in hexadecimal; if this is the output of RocksDB's ldb, make"
-                        + " it with 'ldb --db=DIR dump --hex' and no other output options");
+                "not a key and a value in hexadecimal; if this is the output of RocksDB's"
+                        + " ldb, create it with 'ldb --db=DIR dump --hex' and no other output"
+                        + " options");
     }
 
     @Override
@@ -128,8 +129,8 @@ final class LdbRecords implements RecordReader {
         if (hasEnded) {
             throw BadRecordException.finalAt(
                     place(),
-                    "more follows the end of the dump; import each dump from a file of its own, with"
-                            + " its own --bucket");
+                    "data follows the end of the dump; import each dump from its own file,"
+                            + " with its own --bucket");
         }
         if (!lines.isTerminated()) {
             throw BadRecordException.finalAt(place(), "the dump is truncated inside this line");

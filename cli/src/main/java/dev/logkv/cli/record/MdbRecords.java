@@ -72,8 +72,7 @@ final class MdbRecords implements RecordReader {
         if (!databases.add(next.label())) {
             throw bad(
                     next.label()
-                            + " occurs twice; import each dump from a file of its own, with its own"
-                            + " --bucket");
+                            + " occurs twice; import each dump from its own file, with its own --bucket");
         }
         if (next.hasDuplicates() && !hasDuplicateRule) {
             throw bad(

@@ -123,7 +123,7 @@ record SeparatorChoice(char separator, List<String> warnings) {
     }
 
     private static String doubt(Fit best, Fit other) {
-        return "the fields were separated by %s, but every row also has %s; --separator chooses"
+        return "the fields were separated by %s, but every row also has %s; override with --separator"
                 .formatted(CsvLayout.name(best.separator()), CsvLayout.name(other.separator()));
     }
 

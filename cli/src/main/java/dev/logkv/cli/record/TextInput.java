@@ -94,7 +94,7 @@ public final class TextInput extends FilterInputStream {
         }
         throw BadRecordException.finalAt(
                 "not UTF-8 text",
-                "say which --encoding it has; "
+                "specify its --encoding; "
                         + String.join(", ", readings)
                         + "; others are windows-1250, GBK and Shift_JIS");
     }

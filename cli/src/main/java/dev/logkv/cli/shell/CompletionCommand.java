@@ -11,8 +11,8 @@ import picocli.CommandLine.ParentCommand;
 /** Prints what makes a shell complete the command line. */
 @Command(
         name = "completion",
-        header = "Print a script with which bash and zsh complete commands and options.",
-        description = "For this shell only, or for every new one:",
+        header = "Print a completion script for bash and zsh.",
+        description = "Source it in the current shell, or install it for all new ones.",
         footer = {
             "",
             "Examples:",

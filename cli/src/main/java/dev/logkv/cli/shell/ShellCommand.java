@@ -17,11 +17,11 @@ import picocli.CommandLine.ParentCommand;
         name = "shell",
         header = "Run commands on a store that stays open.",
         description = {
-            "The commands are the same as on the command line, but without 'logkv' and without the"
-                    + " directory. The store is created if it does not exist.",
-            "On a terminal, you can edit lines, TAB completes words, and the history is kept for"
-                    + " the next time, outside the store. If the input comes from a pipe, each line"
-                    + " is a command, and the exit code is that of the first command that failed."
+            "Takes the same commands as the command line, without 'logkv' and the"
+                    + " directory. Creates the store if it does not exist.",
+            "On a terminal, the shell has line editing, TAB completion and a history,"
+                    + " which is saved outside the store. With piped input, each line is a"
+                    + " command, and the exit code is that of the first command that failed."
         },
         footer = {
             "",

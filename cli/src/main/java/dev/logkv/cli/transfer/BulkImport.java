@@ -39,7 +39,7 @@ final class BulkImport implements Importer.Target {
         }
         if (entries < records) {
             streams.say(
-                    "%s records replaced others of this import with the same key"
+                    "%s records replaced earlier ones of this import with the same key"
                             .formatted(Humanize.count(records - entries)));
         }
     }

@@ -46,22 +46,24 @@ import picocli.CommandLine.Spec;
 /** Writes the entries of a bucket, or a whole store, to a file. */
 @Command(
         name = "export",
-        header = "Write a bucket, or the whole store, to a file.",
+        header = "Export a bucket, or the whole store, to a file.",
         description = {
-            "Writes the entries as they are at one moment, in the order of their keys. 'logkv"
-                    + " import' can read them again. Other buckets and expiry times are left out,"
-                    + " and a message says so. --all writes the whole store, for 'logkv apply'.",
+            "Writes a snapshot of one bucket in key order, for 'logkv import'. Other"
+                    + " buckets and expiry times are omitted, with a warning. --all writes the"
+                    + " whole store, for 'logkv apply'.",
             "",
-            "csv: if all values are lines of one table, as an import of CSV stores them, the file"
-                    + " gets all columns of that table. A line that lacks some has \\N there, which"
-                    + " an import leaves out. A message says which --key an import needs. Otherwise"
-                    + " the columns are key,value, or key_hex,value_hex if a key or a value is not"
-                    + " text. To choose the columns, export reads the entries twice.",
-            "jsonl: each line is {\"key\":\"...\",\"value\":\"...\"}. A key or value that is not"
-                    + " text is written as hexadecimal digits and is called key_hex or value_hex.",
-            "With --values, the lines are the values alone, as they are stored. Each must be a JSON"
-                    + " object. As csv they are a table without the keys, and their members must be"
-                    + " strings, numbers, booleans or null. tsv is csv with tabs."
+            "csv: if all values are rows of one table, as a CSV import stores them,"
+                    + " the file has all columns of that table. A column that a row lacks is"
+                    + " written as \\N, which an import omits. A message names the --key that"
+                    + " an import needs. Otherwise the columns are key,value, or"
+                    + " key_hex,value_hex if a key or value is not text. To choose the columns,"
+                    + " export reads the entries twice.",
+            "jsonl: each line is {\"key\":\"...\",\"value\":\"...\"}. A key or value"
+                    + " that is not text is written in hexadecimal as key_hex or value_hex.",
+            "With --values, only the values are written, as stored. Each must be a"
+                    + " JSON object. As csv they form a table without the keys, and their"
+                    + " members must be strings, numbers, booleans or null. tsv is csv with"
+                    + " tabs."
         },
         footer = {
             "",
@@ -111,17 +113,18 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = "--values",
             description =
-                    "Only the values: JSON objects, one on each line, or as csv their columns."
-                            + " Default format here: jsonl, also for standard output.")
+                    "Write only the values: one JSON object per line, or with csv their"
+                            + " members as columns. The default format is then jsonl, also for standard"
+                            + " output.")
     private boolean valuesOnly;
 
     @Option(
             names = "--absent",
             paramLabel = "TEXT",
             description =
-                    "csv: what to write for null, and for a column that a line does not have. With"
-                            + " '', empty fields get quotes. Default: \\N, which an import"
-                            + " understands; '' with --spreadsheet.")
+                    "csv: text for null and for a column that a row lacks. With '', empty"
+                            + " fields are quoted. Default: \\N, which an import understands; '' with"
+                            + " --spreadsheet.")
     private @Nullable String absent;
 
     @Option(
@@ -267,7 +270,7 @@ public final class ExportCommand implements Callable<Integer> {
                         return true;
                     } catch (IllegalArgumentException e) {
                         throw CommandFailure.unusable(
-                                "the value of '%s' is no line of a table: %s; use --format jsonl"
+                                "the value of '%s' is not a table row: %s; use --format jsonl"
                                         .formatted(hex.show(cursor.key()), e.getMessage()));
                     }
                 });

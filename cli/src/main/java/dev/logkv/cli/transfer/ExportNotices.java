@@ -62,7 +62,7 @@ final class ExportNotices {
     void expiryTimes(long entries) {
         if (entries > 0) {
             streams.say(
-                    "expiry times are left out (entries that have one: %s); 'export --all' keeps them"
+                    "expiry times were omitted (entries that have one: %s); 'export --all' keeps them"
                             .formatted(Humanize.count(entries)));
         }
     }
@@ -91,8 +91,8 @@ final class ExportNotices {
 
     void keysAreNoColumns() {
         streams.say(
-                "the columns are key and value, since the keys are more than columns, or the"
-                        + " columns change their order; for the table alone, use --values --format"
-                        + " csv");
+                "the columns are key and value, because the keys cannot be rebuilt from"
+                        + " the columns, or the column order varies; for the table alone, use"
+                        + " --values --format csv");
     }
 }

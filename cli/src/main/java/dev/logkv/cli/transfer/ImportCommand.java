@@ -30,28 +30,28 @@ import picocli.CommandLine.ParentCommand;
 /** Stores the records of a file. */
 @Command(
         name = "import",
-        header = "Store the records of files.",
+        header = "Import records from CSV, JSON, or dumps of other stores.",
         description = {
             "Creates the store if it does not exist. You can repeat an import: a record replaces"
                     + " the entry that has the same key.",
             "",
-            "Tables (csv, tsv): a line names the columns. The key consists of the values of the --key"
-                    + " columns, joined by '/'. The value is the line as a JSON object. Keys are"
-                    + " sorted as text; --number-key and --time-key make numbers and times sort as"
-                    + " what they are.",
-            "JSON (jsonl, json): one object on each line, or the objects of an array, or objects of"
-                    + " several lines. The key consists of the values of the --key members. The value"
+            "Tables (csv, tsv): a header line names the columns. The key is the"
+                    + " values of the --key columns, joined by '/'. The value is the row as a"
+                    + " JSON object. Keys sort as text; --number-key and --time-key make"
+                    + " numbers and times sort in their natural order.",
+            "JSON (jsonl, json): one object per line, an array of objects, or"
+                    + " multi-line objects. The key is built from the --key members. The value"
                     + " is the object, on one line.",
             "Other stores (ldb, mdb): the output of RocksDB's 'ldb dump --hex' or 'ldb scan --hex',"
                     + " and of LMDB's mdb_dump. Without --bucket, a named LMDB database goes into the"
                     + " bucket of its name. ldb-scan is ldb without the check for a complete dump.",
-            "elixir-log: the log of the teaching engine that LogKV grew from. Its entries are"
-                    + " timestamp_ms u64 | key_size u16 | value_size u32 | key | value, big-endian."
-                    + " An incomplete last entry is left out.",
+            "elixir-log: the log of the teaching engine that LogKV grew from. Its"
+                    + " entries are timestamp_ms u64 | key_size u16 | value_size u32 | key |"
+                    + " value, big-endian. An incomplete last entry is skipped.",
             "",
-            "Separator, encoding, gzip and format are seen from the file, and the summary says what is"
-                    + " not as usual. Where a file could be this or that, the import asks for an"
-                    + " option.",
+            "Separator, encoding, gzip and format are detected, and the summary"
+                    + " reports anything unusual. If a file is ambiguous, the import names the"
+                    + " option that decides.",
             "A file that 'logkv export' wrote needs --key only if export said so."
         },
         footer = {
@@ -75,8 +75,8 @@ public final class ImportCommand implements Callable<Integer> {
             arity = "1..*",
             paramLabel = "FILE",
             description =
-                    "Files to read, or patterns like '*.csv', or '-' for standard input. Each table"
-                            + " has its own names of columns.")
+                    "Files to read, or patterns like '*.csv', or '-' for standard input. Each"
+                            + " table has its own header.")
     private List<InputFile> files;
 
     @Mixin private KeyArguments key;
@@ -91,24 +91,24 @@ public final class ImportCommand implements Callable<Integer> {
             names = "--on-duplicate",
             paramLabel = "RULE",
             description = {
-                "What to do with a record whose key is in the store already, or in an earlier record."
-                        + " Default: replace.",
-                "replace: it takes the place of the entry.",
-                "first: the entry stays, and the record is left out.",
-                "refuse: the import ends; everything before the record is stored.",
-                "number: the record gets a key of its own, with the separator and a number from 2 on"
-                        + " at its end. An import that is repeated stores its records again.",
-                "ordered: like number, but with ten digits, so that such records sort in the order of"
-                        + " the file."
+                "What to do with a record whose key is already in the store or in an"
+                        + " earlier record. Default: replace.",
+                "replace: overwrite the existing entry.",
+                "first: keep the existing entry and skip the record.",
+                "refuse: stop the import; all earlier records are stored.",
+                "number: append the key separator and a number, starting at 2, to the"
+                        + " key. Repeating the import stores its records again.",
+                "ordered: like number, but with ten digits, so that duplicates sort in"
+                        + " file order."
             })
     private @Nullable OnDuplicate onDuplicate;
 
     @Option(
             names = "--bulk",
             description =
-                    "Store all records at once in the end, or none. Faster for millions of records"
-                            + " that are sorted by key, slower for others. Each one replaces the entry with"
-                            + " the same key.")
+                    "Use an atomic bulk load: all records are stored at the end, or none."
+                            + " Faster for millions of records sorted by key, slower for others."
+                            + " Existing entries are overwritten.")
     private boolean bulk;
 
     @Option(
@@ -125,7 +125,7 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         if (bulk && (acknowledge || duplicateRule() != OnDuplicate.REPLACE)) {
             throw CommandFailure.usage(
-                    "--bulk stores everything in the end: leave out "
+                    "--bulk stores everything at the end; omit "
                             + (acknowledge ? "--ack" : "--on-duplicate"));
         }
         var inputs = new ArrayList<InputFile>();

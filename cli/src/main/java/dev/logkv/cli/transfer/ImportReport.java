@@ -61,7 +61,7 @@ final class ImportReport {
     /** Says what is stored when the import ends before its end. */
     String stored() {
         return isBulk
-                ? "nothing of the import is stored"
+                ? "nothing was imported"
                 : "the %s records before it are stored"
                         .formatted(Humanize.count(importer.stored()));
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record ImportedFile(InputFile name, CountedInput input, RecordFile content) implements Closeable {
 
     /** What is wrong with a compressed file that cannot be read to its end. */
-    static final String CUT_OFF = "the compressed data is damaged, or its end is missing";
+    static final String CUT_OFF = "the compressed data is corrupt or truncated";
 
     /**
      * Reads the beginning, and looks through the whole file if it can be read twice.

@@ -24,9 +24,9 @@ final class KeyArguments {
             paramLabel = "COLUMN",
             split = ",",
             description =
-                    "Columns of the key that are numbers. They get zeros in front, up to 20 digits, so"
-                            + " that they sort as numbers. One that --key does not name is added at"
-                            + " its end.")
+                    "Key columns that hold numbers. They are zero-padded to 20 digits so that"
+                            + " they sort numerically. A column that is not in --key is appended to the"
+                            + " key.")
     private List<String> numbers = List.of();
 
     @Option(
@@ -34,9 +34,9 @@ final class KeyArguments {
             paramLabel = "COLUMN",
             split = ",",
             description =
-                    "Columns of the key that are times: dates, or seconds or milliseconds since 1970."
-                            + " They are written like 2026-03-01T14:30:00.000000000Z, in UTC. One"
-                            + " that --key does not name is added at its end.")
+                    "Key columns that hold times: dates, or seconds or milliseconds since"
+                            + " 1970. They are stored in UTC, like 2026-03-01T14:30:00.000000000Z. A"
+                            + " column that is not in --key is appended to the key.")
     private List<String> times = List.of();
 
     @Option(
@@ -44,10 +44,10 @@ final class KeyArguments {
             paramLabel = "FORMAT",
             converter = TimeFormat.Converter.class,
             description =
-                    "How the --time-key columns are written: seconds, milliseconds, microseconds or"
-                            + " nanoseconds since 1970, or a pattern such as yyyyMMddHH or"
-                            + " 'dd.MM.yyyy HH:mm:ss'. Default: ISO 8601, or a count since 1970 of"
-                            + " 10, 13, 16 or 19 digits.")
+                    "Format of the --time-key columns: seconds, milliseconds, microseconds or"
+                            + " nanoseconds since 1970, or a pattern such as yyyyMMddHH or 'dd.MM.yyyy"
+                            + " HH:mm:ss'. Default: ISO 8601, or a count since 1970 of 10, 13, 16 or 19"
+                            + " digits.")
     private @Nullable TimeFormat timeFormat;
 
     @Option(
@@ -55,8 +55,8 @@ final class KeyArguments {
             paramLabel = "TEXT",
             defaultValue = KeyRule.SEPARATOR,
             description =
-                    "What stands between the values of a key. Default: ${DEFAULT-VALUE}. Only the"
-                            + " first column of the key may have it in its values.")
+                    "Separator between the columns of a key. Default: ${DEFAULT-VALUE}. Only"
+                            + " the first key column may contain it.")
     private String separator;
 
     /**
@@ -66,7 +66,8 @@ final class KeyArguments {
      */
     KeyRule rule() {
         if (separator.isEmpty()) {
-            throw CommandFailure.usage("--key-separator is empty; different rows would be one");
+            throw CommandFailure.usage(
+                    "--key-separator must not be empty; different rows could get the same key");
         }
         if (timeFormat != null && times.isEmpty()) {
             throw CommandFailure.usage("--time-format needs --time-key");

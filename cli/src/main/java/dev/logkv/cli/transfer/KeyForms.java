@@ -24,7 +24,7 @@ final class KeyForms {
         int digits = point < 0 ? number.length() : point;
         if (!NUMBER.matcher(number).matches() || digits > DIGITS) {
             throw new IllegalArgumentException(
-                    "'%s' is no number that sorts as text; use digits, and a point before decimals"
+                    "'%s' is not a sortable number; use up to 20 digits and an optional decimal point"
                             .formatted(Excerpt.of(text)));
         }
         return "0".repeat(DIGITS - digits) + number;

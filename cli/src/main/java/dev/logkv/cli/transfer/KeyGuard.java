@@ -86,7 +86,7 @@ final class KeyGuard {
             case REFUSE ->
                     throw BadRecordException.finalAt(
                             place.get(),
-                            "the key '%s' is there already"
+                            "the key '%s' already exists"
                                     .formatted(Excerpt.of(KeyText.show(key, false))));
         };
     }
@@ -160,14 +160,17 @@ final class KeyGuard {
         String what =
                 switch (rule) {
                     case REPLACE -> "records replaced others with the same key";
-                    case FIRST -> "records left out, because their key was there already";
-                    default -> "records got a number at the end of their key, which was there";
+                    case FIRST -> "records were skipped because their key already existed";
+                    default -> "records got a number appended because their key already existed";
                 };
         String stored =
-                inStore == 0 ? "" : ", %s of them from before".formatted(Humanize.count(inStore));
+                inStore == 0
+                        ? ""
+                        : ", %s of them from before this import".formatted(Humanize.count(inStore));
         String advice =
                 isOrderLost
-                        ? "10 sorts before 2, so they are not in the order of the file; --on-duplicate ordered keeps it"
+                        ? "10 sorts before 2, so they are not in file order; --on-duplicate ordered"
+                                + " keeps it"
                         : "see --on-duplicate";
         return "%s %s%s; %s".formatted(Humanize.count(count), what, stored, advice);
     }

@@ -21,9 +21,7 @@ final class ReadArguments {
             paramLabel = "FORMAT",
             converter = FormatConverter.ToImport.class,
             completionCandidates = FormatConverter.ToImport.class,
-            description =
-                    "${COMPLETION-CANDIDATES}. Default: what the file looks like; elixir-log must be"
-                            + " said.")
+            description = "${COMPLETION-CANDIDATES}. Default: detected, except for elixir-log.")
     private @Nullable RecordFormat format;
 
     @Option(
@@ -31,8 +29,8 @@ final class ReadArguments {
             paramLabel = "CHAR",
             converter = SeparatorConverter.class,
             description =
-                    "What separates the fields of a table: one character, or 'tab'. Default: the"
-                            + " comma, semicolon, tab or bar that separates the names of the columns.")
+                    "Field separator of a table: one character, or 'tab'. Default: the comma,"
+                            + " semicolon, tab or bar that the header uses.")
     private @Nullable Character separator;
 
     @Option(
@@ -40,22 +38,23 @@ final class ReadArguments {
             paramLabel = "NAME",
             converter = EncodingConverter.class,
             description =
-                    "Encoding of the text, such as windows-1252. Default: UTF-8 or UTF-16, or what the"
-                            + " file leaves no doubt about.")
+                    "Encoding of the text, such as windows-1252. Default: UTF-8 or UTF-16, or"
+                            + " another encoding if it can be detected reliably.")
     private @Nullable Charset encoding;
 
     @Option(
             names = "--no-header",
             description =
-                    "The first line of a table is data. The columns are called 1, 2, 3 and so on.")
+                    "The first line of a table is data. The columns are named 1, 2, 3 and so"
+                            + " on.")
     private boolean hasNoHeader;
 
     @Option(
             names = "--skip-lines",
             paramLabel = "N",
             description =
-                    "Lines to pass over before a table begins. Default: titles above the names of the"
-                            + " columns.")
+                    "Number of lines to skip before the table. Default: skip title lines"
+                            + " above the header.")
     private int linesToSkip;
 
     @Option(
@@ -106,7 +105,9 @@ final class ReadArguments {
                 return Charset.forName(text);
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(
-                        "'" + text + "' is no encoding; use a name like UTF-8 or windows-1252");
+                        "'"
+                                + text
+                                + "' is not a known encoding; use a name like UTF-8 or windows-1252");
             }
         }
     }
@@ -121,7 +122,10 @@ final class ReadArguments {
             }
             if (text.length() != 1 || "\"\r\n".contains(text) || text.charAt(0) >= 0x80) {
                 throw new TypeConversionException(
-                        "'" + text + "' is not one character of ASCII that can separate fields");
+                        "'"
+                                + text
+                                + "' is not a valid separator; use one ASCII character other than a quote"
+                                + " or line break");
             }
             return text.charAt(0);
         }
@@ -135,7 +139,7 @@ final class ReadArguments {
      */
     ReadOptions options(boolean hasDuplicateRule) {
         if (linesToSkip < 0) {
-            throw CommandFailure.usage("--skip-lines is negative");
+            throw CommandFailure.usage("--skip-lines must not be negative");
         }
         if (hasQuotes && hasNoQuotes) {
             throw CommandFailure.usage("use either --quotes or --no-quotes");

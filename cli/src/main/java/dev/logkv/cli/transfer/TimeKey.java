@@ -136,7 +136,7 @@ final class TimeKey implements KeyRule.Form {
     }
 
     private static String unknown(String text) {
-        return "'%s' is no time that can be told for certain; use 2026-03-01T14:30:00Z, or "
+        return "'%s' is not an unambiguous time; use 2026-03-01T14:30:00Z, or "
                         .formatted(Excerpt.of(text))
                 + (COMPACT_DATE.matcher(text).matches()
                         ? "--time-format " + compactPattern(text) + " if it is a date"

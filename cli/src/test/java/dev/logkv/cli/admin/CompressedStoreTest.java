@@ -64,7 +64,7 @@ class CompressedStoreTest {
         assertSays("the value of key 999", "scan", store);
         assertSays("tables", "stats", store);
         assertSays("the value of key 999", "export", store);
-        assertSays("sound", "verify", store);
+        assertSays("intact", "verify", store);
         assertSays("compressed with algorithm 1", "dump", table);
         Path repaired = temp.resolve("repaired");
         assertSays("1,000", "repair", store, repaired);

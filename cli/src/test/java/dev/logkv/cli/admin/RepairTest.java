@@ -44,7 +44,7 @@ class RepairTest {
         assertThat(result.err()).isEmpty(); // nobody watches, so no progress
         assertThat(result.out())
                 .contains("repaired, nothing is lost: ")
-                .contains(" operations in " + target + "; the damaged files are in " + store);
+                .contains(" operations in " + target + "; the original files are in " + store);
         assertThat(Cli.run("scan", target).out()).isEqualTo("btc\t4411.99\neth\t180.04\n");
         assertThat(Cli.run("get", target, "visit/42", "--bucket", "web").out()).isEqualTo("open\n");
         assertThat(Cli.run("verify", target).exitCode()).isZero();
@@ -86,7 +86,7 @@ class RepairTest {
         Cli.Result result = Cli.run("repair", store, "--in-place");
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(3);
-        assertThat(result.out()).contains("the damaged files are in " + original.toAbsolutePath());
+        assertThat(result.out()).contains("the original files are in " + original.toAbsolutePath());
         assertThat(Cli.run("scan", store).out()).isEqualTo("eth\t180.04\n");
         assertThat(Cli.run("verify", original).exitCode()).isEqualTo(3);
         assertThat(temp.resolve("store.repairing")).doesNotExist();

@@ -32,7 +32,7 @@ class StatsTest {
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.out())
-                .contains("trades", "000000000001.log", "free on the device")
+                .contains("trades", "000000000001.log", "free disk space")
                 .doesNotContain("\033[");
     }
 
@@ -48,7 +48,7 @@ class StatsTest {
                 .contains("Tree, newest data first")
                 .containsPattern("(?m)^ +active +#+ ")
                 .containsPattern("(?m)^ +(level 0|bottom) +#+ .* 1 +1 +1 +0$")
-                .contains("write amplification", "debt", "pauses", "stops", "task");
+                .contains("write amplification", "debt", "throttling", "write stalls", "task");
         assertThat(result.out().lines())
                 .allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(80));
     }

@@ -23,10 +23,10 @@ class StatsTextTest {
 
         assertThat(text)
                 .contains("write amplification  nothing was written yet")
-                .contains("debt                 none: flushes and merges keep up")
-                .contains("pauses               none")
-                .contains("stops                none")
-                .doesNotContain("kept for cursors");
+                .contains("compaction debt      none: flushes and compactions keep up")
+                .contains("throttling           none")
+                .contains("write stalls         none")
+                .doesNotContain("pinned by cursors");
     }
 
     @Test
@@ -54,18 +54,19 @@ class StatsTextTest {
                                 250_000));
 
         assertThat(text)
-                .contains("operations          2 in the log, 1,200 in tables")
+                .contains("operations         2 in the log, 1,200 in tables")
                 .contains(
-                        "on disk             84.0 MiB: log 64.0 MiB, tables 12.0 MiB, values 6.0 MiB")
-                .contains("kept for cursors    2.0 MiB that nothing else needs")
+                        "on disk            84.0 MiB: log 64.0 MiB, tables 12.0 MiB, values 6.0"
+                                + " MiB")
+                .contains("pinned by cursors  2.0 MiB of obsolete files")
                 .contains("appended to the log  10.0 MiB")
                 .contains("flushed to tables    8.0 MiB, 1 memtable\n")
-                .contains("merged               24.0 MiB, 1,234 steps\n")
+                .contains("compacted            24.0 MiB, 1,234 steps\n")
                 .contains(
                         "write amplification  4.2 bytes written for each byte appended to the log")
-                .contains("debt                 0.50: flushes and merges fall behind")
-                .contains("pauses               writers were slowed for 1.50 s in all")
-                .contains("stops                writers were stopped for 0.75 s in all,")
+                .contains("compaction debt      0.50: background work is behind")
+                .contains("throttling           1.50 s in total")
+                .contains("write stalls         0.75 s in total,")
                 .contains("0.25 s at most");
         assertThat(text.lines())
                 .allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(80));

@@ -42,7 +42,7 @@ class TreeDrawingTest {
                           level 0   ###                   160.0 MiB     3       3  1,200,000         120
                           level 1   #####.....            640.0 MiB     2       9  2,500,000           8
                           bottom    ####################    1.3 GiB     1      20  9,500,000           0
-                          . is not in use: it was merged, overwritten or deleted, or has expired
+                          . is dead space: already compacted, overwritten, deleted or expired
                         """
                                 .lines()
                                 .toList());

@@ -35,7 +35,7 @@ class VerifyTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.err()).isEmpty(); // nobody watches, so no progress
         assertThat(result.out())
-                .containsPattern("(?m)^sound: [0-9]+ files, .*, 2 operations read$");
+                .containsPattern("(?m)^intact: [0-9]+ files, .*, 2 operations read$");
     }
 
     @Test
@@ -51,7 +51,7 @@ class VerifyTest {
                 .contains(table.getFileName() + " is damaged at offset 64: ")
                 .contains(
                         "; operations that cannot be read: 1, on keys from the default bucket, key ")
-                .contains("damaged (problems: 1): ")
+                .contains("corrupt (problems: 1): ")
                 .contains(", 1 operations read");
     }
 

@@ -67,9 +67,10 @@ class BackupTest {
         ok("backup", store, backups);
         ok("backup", store, backups);
         assertThat(ok("backups", backups).out())
-                .containsPattern("backup +made +sequence +as of +size +line\n")
+                .containsPattern("backup +created +sequence +as of +size +timeline\n")
                 .containsPattern("\n +2 +20.*Z +2 +20.*Z .* 1\n")
-                .containsPattern("any moment from .*Z to .*Z \\(sequence [01] to 2, line 1\\)\n");
+                .containsPattern(
+                        "any point in time from .*Z to .*Z \\(sequence [01] to 2, timeline 1\\)\n");
         assertThat(ok("backups", backups, "--json").out())
                 .startsWith("{\"backups\":[{\"number\":1,\"line\":1,\"made\":\"20")
                 .endsWith("\"problems\":[]}\n");
@@ -83,7 +84,8 @@ class BackupTest {
         Cli.run("put", store, "c", "3");
         Cli.run("flush", store);
         ok("backup", store, backups);
-        assertThat(ok("backups", backups, "--verify").out()).containsPattern("\nsound: .* read\n$");
+        assertThat(ok("backups", backups, "--verify").out())
+                .containsPattern("\nintact: .* read\n$");
         Path table = newestTable(backups);
         BitFlips.flip(table, 70);
 
@@ -92,7 +94,7 @@ class BackupTest {
         assertThat(result.out())
                 .contains(table.getFileName() + " is damaged at offset 0: wrong checksum")
                 .contains("; needed by backup 2\n")
-                .containsPattern("damaged \\(problems: 1\\): .*; can be restored: backup 1\n");
+                .containsPattern("corrupt \\(problems: 1\\): .*; can be restored: backup 1\n");
         assertThat(Cli.run("backups", backups, "--verify", "--json").out())
                 .contains("\"backups\":[2]}]")
                 .contains("\"sound\":[1]}");
@@ -176,7 +178,7 @@ class BackupTest {
         Path other = temp.resolve("other");
         Cli.run("put", other, "a", "1");
         assertFails(2, "has backups of another store", "backup", other, backups);
-        assertFails(2, "--keep of 0, at least 1", "backup", store, backups, "--keep", 0);
+        assertFails(2, "--keep is 0; must be at least 1", "backup", store, backups, "--keep", 0);
         assertFails(2, "--every needs --follow", "backup", store, backups, "--every", "1h");
         assertFails(2, "is not a size", "backup", store, backups, "--keep-log", "much");
         assertFails(2, "there is no backup 7", "restore", backups, target, "--backup", 7);

@@ -26,7 +26,7 @@ class CheckpointTest {
 
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out())
-                .containsPattern("^copied to .*copy in .*: .* shared, .* copied\n$");
+                .containsPattern("^copied to .*copy in .*: .* hard-linked, .* copied\n$");
         Cli.run("put", store, "a", "changed");
         Cli.run("delete", copy, "b");
         assertThat(Cli.run("scan", copy).out()).isEqualTo("a\t1\n");

@@ -23,7 +23,7 @@ class DemoTest {
         assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
         assertThat(result.out())
                 .contains("simulated: random walks from seed 7, not a real market")
-                .contains("Every acknowledged write is there")
+                .contains("Every acknowledged write survived")
                 .contains("xrp-eth")
                 .containsPattern(
                         " [1-9][0-9,]* transactions of .* The sum was 10,000 and is 10,000")

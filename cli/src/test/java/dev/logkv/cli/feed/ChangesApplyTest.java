@@ -95,7 +95,7 @@ class ChangesApplyTest {
         Cli.Result result = Cli.runWithInput(changes().outBytes(), "apply", copy);
 
         assertThat(result.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
-        assertThat(result.err()).contains("this store is no copy");
+        assertThat(result.err()).contains("this store is not a copy");
         assertThat(Cli.run("scan", copy).out()).isEqualTo("mine\t1\n");
     }
 
@@ -315,7 +315,7 @@ class ChangesApplyTest {
         Cli.Result result = Cli.runWithInput(others, "apply", copy);
 
         assertThat(result.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
-        assertThat(result.err()).contains("these changes are of store", "changes --from all");
+        assertThat(result.err()).contains("these changes come from store", "changes --from all");
         assertThat(Cli.run("scan", copy).out()).isEqualTo("first\t0\n");
     }
 

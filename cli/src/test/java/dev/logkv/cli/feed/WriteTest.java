@@ -78,8 +78,8 @@ class WriteTest {
                                 "",
                                 "logkv: "
                                         + temp.resolve("file.jsonl")
-                                        + ": line 4: neither 'value' nor 'valueHex'; nothing of its"
-                                        + " batch is stored; batches stored before it: 1\n"));
+                                        + ": line 4: neither 'value' nor 'valueHex'; its batch was not stored;"
+                                        + " batches stored before it: 1\n"));
         assertThat(Cli.run("scan", store).out()).isEqualTo("a\t1\n");
         assertThat(buckets()).isEmpty();
     }

@@ -100,10 +100,11 @@ class BatchReaderTest {
         assertBadPut("\"key\":null", "'key' is not text");
         assertBadPut("\"bucket\":{\"a\":1}", "'bucket' is not text");
         assertBadPut("\"keyHex\":\"6b6\"", "keyHex is not hexadecimal");
-        assertBadPut("\"key\":\"\\ud800\"", "half a surrogate pair");
+        assertBadPut("\"key\":\"\\ud800\"", "an unpaired surrogate");
         assertBadPut(
-                "\"key\":\"" + "k".repeat(65_536) + "\"", "key of 65,536 bytes, at most 65,535");
-        assertBadPut("\"bucket\":\"" + "\u00fc".repeat(128) + "\"", "bucket name of 256 bytes");
+                "\"key\":\"" + "k".repeat(65_536) + "\"",
+                "key is 65,536 bytes; the limit is 65,535");
+        assertBadPut("\"bucket\":\"" + "\u00fc".repeat(128) + "\"", "bucket name is 256 bytes");
         String whole = "\"key\":\"k\",\"value\":\"v\",";
         assertBadPut(whole + "\"ttl\":5", "unexpected field 'ttl'");
         assertBadPut(whole + "\"expires\":5", "'expires' is not text");

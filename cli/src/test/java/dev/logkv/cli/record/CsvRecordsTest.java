@@ -65,8 +65,8 @@ class CsvRecordsTest {
     void rowWithWrongQuotes_isBad_andTheNextIsRead() throws Exception {
         assertThat(read("k,v\na,\"5\" pipe\nb,\"x\r\ny\"\r\nc,\"2\r\nd,4", "k"))
                 .containsExactly(
-                        "!line 2: text after a closing quote; a quote inside of a field is written"
-                                + " twice",
+                        "!line 2: text after a closing quote; a quote inside a field must be"
+                                + " doubled",
                         "b={\"k\":\"b\",\"v\":\"x\\r\\ny\"}",
                         "!line 5: a quote is opened and not closed",
                         "d={\"k\":\"d\",\"v\":\"4\"}");

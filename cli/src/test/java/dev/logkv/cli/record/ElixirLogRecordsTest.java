@@ -74,7 +74,7 @@ class ElixirLogRecordsTest {
         assertThat(Readers.drain(new ElixirLogRecords(log)))
                 .containsExactly(
                         "a=1",
-                        "!offset 16: value of 1,073,741,825 bytes, at most 1,073,741,824",
+                        "!offset 16: value is 1,073,741,825 bytes; the limit is 1,073,741,824",
                         "b=2");
     }
 

@@ -50,10 +50,10 @@ class JsonlRecordsTest {
         assertThat(seen.get(2)).isEqualTo("!line 3: not a JSON object");
         assertThat(seen.get(3)).isEqualTo("!line 4: more than one JSON object");
         assertThat(seen.get(4))
-                .isEqualTo("!line 5: no member 'id' for the key; possible are: other");
+                .isEqualTo("!line 5: no member 'id' for the key; the members are: other");
         assertThat(seen.get(5)).startsWith("!line 6: no member 'id' for the key");
         assertThat(seen.get(6)).startsWith("!line 7: not JSON").containsIgnoringCase("duplicate");
-        assertThat(seen.get(7)).startsWith("!line 8: half a surrogate pair");
+        assertThat(seen.get(7)).startsWith("!line 8: an unpaired surrogate");
         assertThat(seen.get(8)).isEqualTo("4={\"id\":4}");
     }
 

@@ -84,7 +84,7 @@ class ConversationTest {
                         """
                         logkv: there is no key 'none'
                         logkv: nothing stored: the key 'k' exists
-                        logkv: nothing stored: 'k' has another value, or does not exist
+                        logkv: nothing stored: 'k' has a different value, or does not exist
                         logkv: there is no bucket 'no'; the buckets are: prices, trades
                         """);
     }

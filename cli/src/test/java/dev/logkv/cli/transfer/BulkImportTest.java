@@ -32,7 +32,8 @@ class BulkImportTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out()).startsWith("4 records, ");
         assertThat(result.err())
-                .isEqualTo("logkv: 1 records replaced others of this import with the same key\n");
+                .isEqualTo(
+                        "logkv: 1 records replaced earlier ones of this import with the same key\n");
         assertThat(Cli.run("scan", store).out())
                 .isEqualTo(
                         """
@@ -49,13 +50,13 @@ class BulkImportTest {
         Cli.Result result = load("id,text\n1,a\n,b\n");
 
         assertThat(result.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
-        assertThat(result.err()).contains("; nothing of the import is stored");
+        assertThat(result.err()).contains("; nothing was imported");
         assertThat(Cli.run("scan", store).out()).isEqualTo("2\tbefore\n");
     }
 
     @Test
     void whatItCannotDo_isRefused() throws IOException {
-        assertThat(load("id\n1\n", "--ack").err()).contains("leave out --ack");
+        assertThat(load("id\n1\n", "--ack").err()).contains("omit --ack");
         assertThat(load("id\n1\n", "--on-duplicate", "first").exitCode())
                 .isEqualTo(ExitCodes.USAGE);
         assertThat(store).doesNotExist();

@@ -145,7 +145,7 @@ class ExportAllTest {
         Cli.run("put", store, "later", "v");
 
         assertThat(Cli.runWithInput(STORED.getBytes(UTF_8), "apply", store).err())
-                .contains("name a new directory");
+                .contains("use a new directory");
         assertThat(Cli.run("get", store, "later").out()).isEqualTo("v\n");
     }
 

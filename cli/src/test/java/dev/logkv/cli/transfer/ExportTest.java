@@ -168,7 +168,7 @@ class ExportTest {
 
         assertThat(result.exitCode()).isEqualTo(4);
         assertThat(result.err())
-                .contains("the value of 'k' is no line of a table: its member 'id' is an object");
+                .contains("the value of 'k' is not a table row: its member 'id' is an object");
         assertThat(Cli.run("export", store).err()).isEmpty();
         Cli.run("delete", store, "k");
         assertThat(Cli.run("export", store)).isEqualTo(new Cli.Result(0, "key,value\n", ""));
@@ -207,7 +207,7 @@ class ExportTest {
 
         assertThat(result.exitCode()).isEqualTo(4);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("the value of 'k' is no line of a table: it ");
+        assertThat(result.err()).contains("the value of 'k' is not a table row: it ");
     }
 
     @Test
@@ -254,7 +254,7 @@ class ExportTest {
 
         assertThat(result.out()).isEqualTo(plain.out());
         assertThat(result.err())
-                .contains("expiry times are left out (entries that have one: 1); 'export --all'")
+                .contains("expiry times were omitted (entries that have one: 1); 'export --all'")
                 .contains("only the default bucket was exported, not 'orders'; --bucket");
         assertThat(Cli.run("export", store, form, "--to", "b").err()).doesNotContain("expiry");
         assertThat(Cli.run("export", store, form, "-b", "orders").err()).isEmpty();

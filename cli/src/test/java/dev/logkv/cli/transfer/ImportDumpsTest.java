@@ -112,7 +112,7 @@ class ImportDumpsTest {
                 "0x61 ==> b~Keys in range: 1~|dump --hex",
                 "0xab ==> 0xcd~Keys in range: 1~|dump --hex",
                 "0x61 ==> 0x62~Keys in range: 2~|counts 2 keys, but has 1",
-                "0x61 ==> 0x62~Keys in range: 1~0x63 ==> 0x64~|more follows"
+                "0x61 ==> 0x62~Keys in range: 1~0x63 ==> 0x64~|data follows"
             })
     void ldbOutputThatCannotBeTrusted_isRefused(String text, String message) {
         Cli.Result result = imports.run(text.replace('~', '\n'), "--skip-bad");

@@ -249,7 +249,7 @@ class ImportExportTest {
         Cli.Result result = Cli.run("import", store, file, "--key", "a", "--skip-bad");
 
         assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("line 3: key of 65,536 bytes, at most 65,535");
+        assertThat(result.err()).contains("line 3: key is 65,536 bytes; the limit is 65,535");
         assertThat(Cli.run("scan", store).out().lines()).hasSize(2);
     }
 
@@ -313,7 +313,7 @@ class ImportExportTest {
         Cli.Result result = importLog(Arrays.copyOf(log, log.length - 1));
 
         assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("left out the incomplete last entry at offset 16");
+        assertThat(result.err()).contains("skipped the incomplete last entry at offset 16");
         assertThat(Cli.run("scan", store).out()).isEqualTo("a\t1\n");
     }
 

@@ -115,7 +115,7 @@ class ImportFilesTest {
         Cli.Result result =
                 Cli.run("import", store, file, "--key", "id", "--on-duplicate", "refuse");
 
-        assertThat(result.err()).contains("the key '\\x1b[2Ja\\nlogkv: b' is there already");
+        assertThat(result.err()).contains("the key '\\x1b[2Ja\\nlogkv: b' already exists");
         assertThat(result.err().lines()).hasSize(1);
     }
 
@@ -293,7 +293,7 @@ class ImportFilesTest {
         Cli.Result result = importBytes(text);
 
         assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("if line 2 names them, use --skip-lines 1\n");
+        assertThat(result.err()).contains("if line 2 is the header, use --skip-lines 1\n");
 
         assertThat(importBytes(text, "--skip-lines", "1").exitCode()).isZero();
 

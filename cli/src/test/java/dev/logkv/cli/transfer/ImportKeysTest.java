@@ -45,7 +45,8 @@ class ImportKeysTest {
         Cli.Result result = importKeys(SEATS, "row,seat");
 
         assertThat(result.err())
-                .contains("4 records replaced others with the same key, 3 of them from before;");
+                .contains(
+                        "4 records replaced others with the same key, 3 of them from before this import;");
         assertThat(guests()).containsExactly("A/1 Cy", "A/2 Bo", "B/1 Di");
     }
 
@@ -54,7 +55,8 @@ class ImportKeysTest {
         Cli.Result result = importKeys(SEATS, "row,seat", "--on-duplicate", "first");
 
         assertThat(result.out()).startsWith("3 records, ");
-        assertThat(result.err()).contains("1 records left out, because their key was there");
+        assertThat(result.err())
+                .contains("1 records were skipped because their key already existed");
         assertThat(guests()).containsExactly("A/1 Ada", "A/2 Bo", "B/1 Di");
     }
 
@@ -64,7 +66,7 @@ class ImportKeysTest {
 
         assertThat(result.exitCode()).isEqualTo(5);
         assertThat(result.err())
-                .contains("line 4: the key 'A/1' is there already; the 2 records before it are")
+                .contains("line 4: the key 'A/1' already exists; the 2 records before it are")
                 .doesNotContain("--on-duplicate");
         assertThat(guests()).containsExactly("A/1 Ada", "A/2 Bo");
     }
@@ -74,7 +76,7 @@ class ImportKeysTest {
         Cli.Result result =
                 importKeys(SEATS + "A,1,Ed\nA,2,Flo\n", "row,seat", "--on-duplicate", "number");
 
-        assertThat(result.err()).contains("3 records got a number at the end of their key");
+        assertThat(result.err()).contains("3 records got a number appended");
         assertThat(guests())
                 .containsExactly(
                         "A/1 Ada", "A/1/2 Cy", "A/1/3 Ed", "A/2 Bo", "A/2/2 Flo", "B/1 Di");
@@ -123,7 +125,7 @@ class ImportKeysTest {
 
         assertThat(result.exitCode()).isEqualTo(5);
         assertThat(result.err())
-                .contains("line 3, column 'to': 'b/c' has '/' in it")
+                .contains("line 3, column 'to': 'b/c' contains '/'")
                 .contains("--key-separator")
                 .contains("the 1 records before it are stored\n");
 
