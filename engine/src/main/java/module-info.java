@@ -15,10 +15,8 @@ module dev.logkv {
     exports dev.logkv.engine.admin to
             dev.logkv.testkit;
     exports dev.logkv.engine.backup to
-            dev.logkv.cli,
             dev.logkv.testkit;
     exports dev.logkv.engine.codec to
-            dev.logkv.cli,
             dev.logkv.testkit;
     exports dev.logkv.engine.compaction to
             dev.logkv.testkit;
@@ -27,13 +25,9 @@ module dev.logkv {
     exports dev.logkv.engine.feed to
             dev.logkv.testkit;
     exports dev.logkv.engine.fs to
-            dev.logkv.cli,
             dev.logkv.testkit;
     exports dev.logkv.engine.log to
-            dev.logkv.cli,
             dev.logkv.testkit;
-    exports dev.logkv.engine.log.retention to
-            dev.logkv.cli;
     exports dev.logkv.engine.measure to
             dev.logkv.testkit;
     exports dev.logkv.engine.memtable to
@@ -43,14 +37,14 @@ module dev.logkv {
     exports dev.logkv.engine.store to
             dev.logkv.testkit;
     exports dev.logkv.engine.table to
-            dev.logkv.cli,
             dev.logkv.testkit;
     exports dev.logkv.engine.task to
             dev.logkv.testkit;
+    exports dev.logkv.engine.tool to
+            dev.logkv.cli;
     exports dev.logkv.engine.tree to
             dev.logkv.testkit;
     exports dev.logkv.engine.version to
-            dev.logkv.cli,
             dev.logkv.testkit;
     exports dev.logkv.engine.write to
             dev.logkv.testkit;

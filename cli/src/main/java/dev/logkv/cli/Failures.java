@@ -8,8 +8,7 @@ import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.option.StoreDirectory;
-import dev.logkv.engine.fs.FileFailure;
-import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -88,7 +87,8 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         return switch (failure) {
             case CommandFailure command -> said(command.getMessage(), command.exitCode());
             case LogKVException store -> handleStore(store);
-            case Compressors.Missing missing -> said(missing.getMessage(), ExitCodes.UNUSABLE);
+            case IllegalStateException missing when EngineTools.isMissingCompressor(missing) ->
+                    said(missing.getMessage(), ExitCodes.UNUSABLE);
             case IllegalArgumentException argument -> said(argument.getMessage(), ExitCodes.USAGE);
             case Interruption interruption ->
                     said(interruption.getMessage(), ExitCodes.INTERRUPTED);
@@ -144,7 +144,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
 
     private static String words(IOException failure) {
         if (failure instanceof FileSystemException file) {
-            return String.valueOf(FileFailure.explained(file).getMessage());
+            return EngineTools.explain(file);
         }
         String message = failure.getMessage();
         return failure.getClass() == IOException.class && message != null

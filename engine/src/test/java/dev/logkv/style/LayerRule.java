@@ -37,7 +37,8 @@ final class LayerRule {
                     Set.of("write"),
                     Set.of("tree", "copy", "feed"),
                     Set.of("backup", "load"),
-                    Set.of("store"));
+                    Set.of("store"),
+                    Set.of("tool"));
 
     /** The only uses that go upwards: from a type, to a type or a package. */
     private static final Map<String, Set<String>> EXCEPTIONS =
@@ -64,7 +65,7 @@ final class LayerRule {
      * Who may name {@code java.nio.file.Path}; only {@code fs} may name the rest of its package.
      */
     private static final Set<String> PATH_USERS =
-            Set.of(API, "fs", "admin", "copy", "backup", "store");
+            Set.of(API, "fs", "admin", "copy", "backup", "store", "tool");
 
     private static final Pattern OWN_NAMES = qualified("dev\\s*\\.\\s*logkv");
     private static final Pattern FILE_NAMES = qualified("java\\s*\\.\\s*nio\\s*\\.\\s*file");
@@ -121,7 +122,9 @@ final class LayerRule {
     private static boolean mayUseFileName(String user, String name) {
         boolean isPath =
                 name.equals("java.nio.file.Path") || name.startsWith("java.nio.file.Path.");
-        return user.equals("fs") || (isPath && PATH_USERS.contains(user));
+        // The facade explains file errors for the command line; it accesses no file itself.
+        boolean isFailure = user.equals("tool") && name.equals("java.nio.file.FileSystemException");
+        return user.equals("fs") || isFailure || (isPath && PATH_USERS.contains(user));
     }
 
     private static int layerOf(String noun) {

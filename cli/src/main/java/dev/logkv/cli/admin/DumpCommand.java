@@ -3,9 +3,7 @@ package dev.logkv.cli.admin;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
-import dev.logkv.cli.command.StoreFileKind;
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
@@ -55,17 +53,14 @@ public final class DumpCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file) && !isUnknown) {
             throw CommandFailure.badInput("there is no file " + file);
         }
-        try (StoreFile opened = new DiskFileSystem().openForReading(file);
-                var out = new OutputStreamWriter(context.streams().out(), StandardCharsets.UTF_8)) {
-            StoreFileKind.of(opened)
-                    .orElseThrow(
-                            () ->
-                                    CommandFailure.badInput(
-                                            file
-                                                    + " is not a segment, table, manifest or hold of"
-                                                    + " a store, judging by its name and first"
-                                                    + " bytes"))
-                    .dump(opened, out);
+        try (var out = new OutputStreamWriter(context.streams().out(), StandardCharsets.UTF_8)) {
+            if (!EngineTools.dump(file, out)) {
+                throw CommandFailure.badInput(
+                        file
+                                + " is not a segment, table, manifest or hold of"
+                                + " a store, judging by its name and first"
+                                + " bytes");
+            }
         }
         return ExitCodes.OK;
     }
@@ -81,7 +76,7 @@ public final class DumpCommand implements Callable<Integer> {
     }
 
     private static boolean isOfStore(Path path) {
-        return StoreFileKind.ofName(path.getFileName().toString()).isPresent();
+        return EngineTools.isStoreFile(path.getFileName().toString());
     }
 
     private static boolean isSegment(Path path) {

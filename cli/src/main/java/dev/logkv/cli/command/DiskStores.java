@@ -6,10 +6,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.cli.console.KeyText;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.table.Compressors;
-import dev.logkv.engine.version.OtherDatabase;
+import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -47,8 +44,8 @@ public final class DiskStores implements Stores {
         if (!holdsStore(directory)) {
             return Compression.NONE;
         }
-        try (Directory files = new DiskFileSystem().openDirectory(directory)) {
-            return Compressors.usedIn(files);
+        try {
+            return EngineTools.compressionOf(directory);
         } catch (IOException e) {
             return Compression.NONE; // the store cannot be opened either, which says why
         }
@@ -85,7 +82,7 @@ public final class DiskStores implements Stores {
 
     private static @Nullable String writerOf(Path directory) {
         try {
-            return new DiskFileSystem().writerOf(directory);
+            return EngineTools.writerOf(directory);
         } catch (IOException e) {
             return null; // not allowed to look
         }
@@ -107,7 +104,7 @@ public final class DiskStores implements Stores {
                     "there is no store in "
                             + directory
                             + "; "
-                            + OtherDatabase.describe(fileNames(directory))
+                            + EngineTools.describeOtherDatabase(fileNames(directory))
                                     .orElse("'logkv put' and 'logkv import' create one"));
         }
     }
@@ -139,8 +136,7 @@ public final class DiskStores implements Stores {
 
     /** Whether there is any file of a store: one that lacks others is for the engine to judge. */
     public static boolean holdsStore(Path directory) {
-        return fileNames(directory).stream()
-                .anyMatch(name -> StoreFileKind.ofName(name).isPresent());
+        return fileNames(directory).stream().anyMatch(EngineTools::isStoreFile);
     }
 
     private static List<String> fileNames(Path directory) {

@@ -1,7 +1,7 @@
 package dev.logkv.cli.transfer;
 
 import dev.logkv.cli.command.TemporaryPath;
-import dev.logkv.engine.fs.FileFailure;
+import dev.logkv.engine.tool.EngineTools;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -86,7 +86,7 @@ final class AtomicFile {
         try {
             return TemporaryPath.beside(target, ".unfinished-");
         } catch (FileSystemException e) {
-            String message = String.valueOf(FileFailure.explained(e).getMessage());
+            String message = EngineTools.explain(e);
             throw new IOException(message.replace(e.getFile(), target.toString()), e);
         }
     }

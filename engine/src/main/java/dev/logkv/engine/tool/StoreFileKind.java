@@ -1,4 +1,4 @@
-package dev.logkv.cli.command;
+package dev.logkv.engine.tool;
 
 import dev.logkv.engine.backup.BackupDump;
 import dev.logkv.engine.codec.Envelope;
@@ -17,13 +17,13 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a file of a store is. */
-public enum StoreFileKind {
+/** The kinds of file that a store or a backup repository contains. */
+enum StoreFileKind {
     SEGMENT(Envelope.KIND_SEGMENT),
     TABLE(Envelope.KIND_TABLE),
     MANIFEST(Envelope.KIND_MANIFEST),
     HOLD(Envelope.KIND_HOLD),
-    /** Not in a store, but in a directory with backups of one. */
+    /** Found only in a backup repository. */
     BACKUP(Envelope.KIND_BACKUP);
 
     private final short inEnvelope;
@@ -32,17 +32,14 @@ public enum StoreFileKind {
         this.inEnvelope = inEnvelope;
     }
 
-    /**
-     * Returns what a file is: what its name says, as the store itself sees it; for a copy with
-     * another name, what its first bytes say.
-     */
-    public static Optional<StoreFileKind> of(StoreFile file) throws IOException {
+    /** Identifies a file by its name, as the store does, or by its header if it was renamed. */
+    static Optional<StoreFileKind> of(StoreFile file) throws IOException {
         Optional<StoreFileKind> named = ofName(file.name());
         return named.isPresent() ? named : ofContent(file);
     }
 
-    /** Returns what a file's name says. */
-    public static Optional<StoreFileKind> ofName(String name) {
+    /** Identifies a file by its name alone. */
+    static Optional<StoreFileKind> ofName(String name) {
         return Arrays.stream(values()).filter(kind -> kind.isName(name)).findFirst();
     }
 
@@ -70,8 +67,8 @@ public enum StoreFileKind {
         };
     }
 
-    /** Prints a file in words. */
-    public void dump(StoreFile file, Appendable out) throws IOException {
+    /** Prints a file of this kind in readable form. */
+    void dump(StoreFile file, Appendable out) throws IOException {
         switch (this) {
             case SEGMENT -> SegmentDump.dump(file, out);
             case TABLE -> TableDump.dump(file, out);

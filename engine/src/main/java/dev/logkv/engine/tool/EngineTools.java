@@ -1,0 +1,74 @@
+package dev.logkv.engine.tool;
+
+import dev.logkv.Compression;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.fs.FileFailure;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.version.OtherDatabase;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Inspects a store's files without opening the store, and classifies engine failures. Thread-safe.
+ */
+public final class EngineTools {
+
+    private EngineTools() {}
+
+    /** Returns whether a file name is that of a segment, table, manifest or hold. */
+    public static boolean isStoreFile(String name) {
+        return StoreFileKind.ofName(name).isPresent();
+    }
+
+    /**
+     * Prints a file of a store or backup in readable form.
+     *
+     * @return false, having printed nothing, if neither its name nor its header identifies the file
+     */
+    public static boolean dump(Path file, Appendable out) throws IOException {
+        try (StoreFile opened = new DiskFileSystem().openForReading(file)) {
+            Optional<StoreFileKind> kind = StoreFileKind.of(opened);
+            if (kind.isPresent()) {
+                kind.get().dump(opened, out);
+            }
+            return kind.isPresent();
+        }
+    }
+
+    /** Returns the compression that the tables of a store use. */
+    public static Compression compressionOf(Path store) throws IOException {
+        try (Directory files = new DiskFileSystem().openDirectory(store)) {
+            return Compressors.usedIn(files);
+        }
+    }
+
+    /**
+     * Describes the process that has a store open for writing, or returns null if there is none.
+     */
+    public static @Nullable String writerOf(Path store) throws IOException {
+        return new DiskFileSystem().writerOf(store);
+    }
+
+    /**
+     * Returns migration advice if the file names of a directory belong to another database engine.
+     */
+    public static Optional<String> describeOtherDatabase(List<String> fileNames) {
+        return OtherDatabase.describe(fileNames);
+    }
+
+    /** Returns a message with the path, the cause and, where known, the remedy of a file error. */
+    public static String explain(FileSystemException failure) {
+        return String.valueOf(FileFailure.explained(failure).getMessage());
+    }
+
+    /** Returns whether a failure means that the module of a needed compressor is not installed. */
+    public static boolean isMissingCompressor(Throwable failure) {
+        return failure instanceof Compressors.Missing;
+    }
+}
