@@ -38,6 +38,7 @@
         <module>bom</module>
         <module>engine</module>
         <module>testkit</module>
+        <module>engine-tests</module>
         <module>lz4</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>

@@ -19,6 +19,6 @@
     </properties>
 
     <!-- Nothing but test and provided scope may ever stand here: the engine has no runtime
-         dependency. Tests that need the simulated file system live in testkit/src/test, because
+         dependency. Tests that need the simulated file system live in engine-tests, because
          testkit depends on the engine and Maven allows no cycle. -->
 </project>

@@ -15,150 +15,18 @@
     <description>Simulated file systems, a model store and generators, for the tests of every module.</description>
 
     <properties>
-        <!-- The tests of LogKV use it, nobody else. -->
+        <!-- Only LogKV's own tests use it. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <locales.skip>false</locales.skip>
-        <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module.
-             Lincheck attaches an agent, of which the JVM would warn. -->
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.jvm.args>
+        <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module. -->
+        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 
-    <!-- Main code is an ordinary jar that other modules use in test scope. The engine's tests that
-         need the simulated file system live here in src/test: Maven allows no cycle. -->
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <dependency>
-            <groupId>org.jetbrains.lincheck</groupId>
-            <artifactId>lincheck</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <!-- A file system of our own, mounted by a JVM of its own; needs libfuse3 to run. -->
-        <dependency>
-            <groupId>org.cryptomator</groupId>
-            <artifactId>jfuse</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <!-- The contract of Java's maps as tests, which are written for JUnit 3. -->
-        <dependency>
-            <groupId>com.google.guava</groupId>
-            <artifactId>guava-testlib</artifactId>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <!-- Most of these tests use one thread. -->
-                    <forkCount>2</forkCount>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
-
-    <profiles>
-        <!-- The tests of crashes, faults and damage at their full figures, which fail if they do not
-             reach them. What each property means: docs/testing.md. -->
-        <profile>
-            <id>crash</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <logkv.crash.images>1000000</logkv.crash.images>
-                                <logkv.crash.recoveries>20000</logkv.crash.recoveries>
-                                <logkv.crash.oneIn>1</logkv.crash.oneIn>
-                                <logkv.fault.count>200000</logkv.fault.count>
-                                <logkv.fault.stride>1</logkv.fault.stride>
-                                <logkv.damage.log>60000</logkv.damage.log>
-                                <logkv.damage.tables>500000</logkv.damage.tables>
-                                <logkv.bugs.stride>1</logkv.bugs.stride>
-                                <logkv.heap.stride>1</logkv.heap.stride>
-                                <logkv.map.stride>1</logkv.map.stride>
-                                <logkv.kill.count>100</logkv.kill.count>
-                                <logkv.pages.stores>4</logkv.pages.stores>
-                                <logkv.lincheck.programs>100</logkv.lincheck.programs>
-                                <logkv.model.operations>16000000</logkv.model.operations>
-                                <logkv.model.deleteHeavy>500</logkv.model.deleteHeavy>
-                                <logkv.queues.steps>30000</logkv.queues.steps>
-                                <logkv.transactions.count>1000000</logkv.transactions.count>
-                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
-                                <logkv.systems.tests>all</logkv.systems.tests>
-                                <logkv.year.seeds>50</logkv.year.seeds>
-                                <logkv.corruption.seeds>200</logkv.corruption.seeds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <!-- Changes each instruction of the log, the versions and the compaction in turn, and runs the
-             fast tests of them on it: what no test notices is in target/pit-reports. -->
-        <profile>
-            <id>mutations</id>
-            <properties>
-                <mutations.package>log</mutations.package>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.pitest</groupId>
-                        <artifactId>pitest-maven</artifactId>
-                        <version>1.30.0</version>
-                        <dependencies>
-                            <dependency>
-                                <groupId>org.pitest</groupId>
-                                <artifactId>pitest-junit5-plugin</artifactId>
-                                <version>1.2.3</version>
-                            </dependency>
-                        </dependencies>
-                        <configuration>
-                            <crossModule>true</crossModule>
-                            <targetClasses>
-                                <param>dev.logkv.engine.${mutations.package}.*</param>
-                            </targetClasses>
-                            <targetTests>
-                                <param>dev.logkv.engine.${mutations.package}.*Test</param>
-                            </targetTests>
-                            <excludedTestClasses>
-                                <param>dev.logkv.engine.version.ManifestCrashTest</param>
-                                <param>dev.logkv.engine.version.ManifestFaultTest</param>
-                            </excludedTestClasses>
-                            <jvmArgs>
-                                <value>--enable-native-access=ALL-UNNAMED</value>
-                                <value>-ea</value>
-                                <value>-Xmx1g</value>
-                                <value>-Dlogkv.root=${maven.multiModuleProjectDirectory}</value>
-                            </jvmArgs>
-                            <threads>2</threads>
-                            <outputFormats>
-                                <param>XML</param>
-                                <param>HTML</param>
-                            </outputFormats>
-                            <timestampedReports>false</timestampedReports>
-                        </configuration>
-                        <executions>
-                            <execution>
-                                <phase>test</phase>
-                                <goals>
-                                    <goal>mutationCoverage</goal>
-                                </goals>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -67,7 +67,7 @@ public record Change(
     }
 
     /** Returns the batch of some changes, whose buckets exist. */
-    static Consumer<Batch> batch(LogKV db, List<Change> changes) {
+    public static Consumer<Batch> batch(LogKV db, List<Change> changes) {
         return batch -> changes.forEach(change -> change.addTo(batch, db));
     }
 
@@ -92,11 +92,11 @@ public record Change(
                 : new Change(bucket, key, value.toUpperCase(Locale.ROOT), timeToLiveMillis, null);
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    static String text(byte[] bytes) {
+    public static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 

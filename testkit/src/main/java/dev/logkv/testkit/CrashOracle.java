@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * merging everything must change nothing. When it is closed, no file is left that it does not need.
  * Whoever only reads it sees the same, before it is recovered and after.
  */
-final class CrashOracle {
+public final class CrashOracle {
 
     /** Of so many images, less one, one is verified, too: what a crash leaves is no damage. */
     private static final int VERIFIED_MASK = 7;
@@ -29,7 +29,7 @@ final class CrashOracle {
 
     private final CrashWorkload workload;
 
-    CrashOracle(CrashWorkload workload) {
+    public CrashOracle(CrashWorkload workload) {
         this.workload = workload;
     }
 
@@ -38,7 +38,7 @@ final class CrashOracle {
      *
      * @throws AssertionError if that is not one that it may come up at
      */
-    int check(CrashImage image, History history, long nowMillis) {
+    public int check(CrashImage image, History history, long nowMillis) {
         CrashOptions options = workload.crashes(CrashRun.IMAGES_MIN);
         try (Ground left = new SimulatedGround(image.openCrashable(options))) {
             return check(left, image.isProcessDeath(), image.contentHash(), history, nowMillis);
@@ -53,7 +53,8 @@ final class CrashOracle {
      * @param choice decides what else is looked at, because not all can be
      * @throws AssertionError if the point is not one that it may come up at
      */
-    int check(Ground left, boolean processDeath, long choice, History history, long nowMillis) {
+    public int check(
+            Ground left, boolean processDeath, long choice, History history, long nowMillis) {
         if ((choice & VERIFIED_MASK) == 0) {
             SimulatedAdmin.assertSound(left.fileSystem(), left.path());
         }

@@ -28,19 +28,19 @@ public record CrashWorkload(
         int nestedOneIn,
         int depth) {
 
-    CrashWorkload with(List<StoreAction> fewer) {
+    public CrashWorkload with(List<StoreAction> fewer) {
         return new CrashWorkload(
                 name, reach, seed, options, shape, fewer, imagesMax, nestedOneIn, depth);
     }
 
     /** Returns the same on another kind of system. */
-    CrashWorkload on(ForceReach other) {
+    public CrashWorkload on(ForceReach other) {
         return new CrashWorkload(
                 name, other, seed, options, shape, actions, imagesMax, nestedOneIn, depth);
     }
 
     /** Returns how its crashes are made. */
-    CrashOptions crashes(int imagesOfOne) {
+    public CrashOptions crashes(int imagesOfOne) {
         return CrashOptions.of(seed, imagesOfOne, reach);
     }
 }

@@ -31,7 +31,7 @@ public final class CrashWorkloads {
     }
 
     /** Returns the workload of a seed that has a name. */
-    static CrashWorkload named(String name, long seed) {
+    public static CrashWorkload named(String name, long seed) {
         return all(seed).stream()
                 .filter(workload -> workload.name().equals(name))
                 .findFirst()

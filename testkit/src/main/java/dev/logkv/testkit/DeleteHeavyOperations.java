@@ -17,10 +17,10 @@ import java.util.function.IntFunction;
  * <p>The operations of one episode mostly address the same window of keys in one bucket. Otherwise
  * a scan would rarely meet what an earlier scan has skipped.
  */
-final class DeleteHeavyOperations implements OperationStream {
+public final class DeleteHeavyOperations implements OperationStream {
 
     /** The operations to run on one store; each makes dozens of calls. */
-    static final int STREAM = 600;
+    public static final int STREAM = 600;
 
     private static final int EPISODE_OPERATIONS = 60;
     private static final int BUCKETS = 3;
@@ -35,7 +35,7 @@ final class DeleteHeavyOperations implements OperationStream {
     /**
      * @param powerLosses whether the machine may lose power
      */
-    DeleteHeavyOperations(long seed, boolean powerLosses) {
+    public DeleteHeavyOperations(long seed, boolean powerLosses) {
         this.seed = seed;
         this.keys = RandomKeys.sorted(seed, KeyWindow.KEYS);
         this.general = new RandomOperations(seed, powerLosses);

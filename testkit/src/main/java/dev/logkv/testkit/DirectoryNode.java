@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A directory, apart from who has it open: its entries and which of them are durable. */
-final class DirectoryNode {
+public final class DirectoryNode {
 
-    Path path;
+    public Path path;
 
     /** What a power loss leaves when nothing pending survives. */
     final SortedMap<String, Inode> durable = new TreeMap<>();

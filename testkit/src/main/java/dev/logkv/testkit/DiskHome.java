@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
  * The real disk and real threads, which flush and merge whenever they like; only the wall clock is
  * moved. A crash is a clean close here.
  */
-final class DiskHome implements StoreHome {
+public final class DiskHome implements StoreHome {
 
     private final Path directory;
     private final Options options;
     private final TreeShape shape;
     private final VirtualClock clock = new VirtualClock();
 
-    DiskHome(Path directory, Options options, TreeShape shape) {
+    public DiskHome(Path directory, Options options, TreeShape shape) {
         this.directory = directory;
         this.options = options;
         this.shape = shape;

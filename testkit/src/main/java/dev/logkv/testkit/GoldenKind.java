@@ -26,7 +26,7 @@ public enum GoldenKind {
     }
 
     /** Returns the options that it is made and opened with. */
-    Options options() {
+    public Options options() {
         if (this == DEFAULTS) {
             return Options.defaults();
         }

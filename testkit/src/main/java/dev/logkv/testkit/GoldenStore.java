@@ -25,7 +25,7 @@ import java.util.zip.ZipFile;
 public final class GoldenStore {
 
     /** Tests run in the directory of their module. */
-    private static final Path ARCHIVES = Path.of("..", "testkit/src/test/resources/golden");
+    private static final Path ARCHIVES = Path.of("..", "engine-tests/src/test/resources/golden");
 
     /** All that ages is gone then. */
     private static final Duration AN_AGE = Duration.ofDays(101 * 365);

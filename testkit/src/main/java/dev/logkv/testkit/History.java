@@ -34,7 +34,7 @@ public final class History {
     }
 
     /** Starts the history of a new store, of which somebody else is told. */
-    History(HistoryListener listener) {
+    public History(HistoryListener listener) {
         this.listener = listener;
         points.add(new Point(StoreState.EMPTY, 0, null));
     }
@@ -49,7 +49,7 @@ public final class History {
      *
      * @param durablePoint what a loss of power must leave until then
      */
-    History upTo(int point, int durablePoint) {
+    public History upTo(int point, int durablePoint) {
         History recovered = new History();
         recovered.points.addAll(points.subList(1, point + 1));
         recovered.keys.addAll(keys);
@@ -60,14 +60,14 @@ public final class History {
     }
 
     /** A write begins: its point may be found after a crash from now on. Returns the point. */
-    int begin(List<Change> changes, long nowMillis) {
+    public int begin(List<Change> changes, long nowMillis) {
         changes.forEach(change -> keys.add(change.key()));
         listener.writing(changes);
         return begin(last().state().with(changes, nowMillis), changes.size(), changes);
     }
 
     /** A bucket begins to be created, which takes two operations. */
-    int beginCreate(String bucket) {
+    public int beginCreate(String bucket) {
         listener.creating(bucket);
         return begin(last().state().withBucket(bucket), 2, null);
     }
@@ -75,7 +75,7 @@ public final class History {
     /**
      * A bucket begins to be dropped, which takes two operations: its name goes, and its content.
      */
-    int beginDrop(String bucket) {
+    public int beginDrop(String bucket) {
         listener.dropping(bucket);
         return begin(last().state().withoutBucket(bucket), 2, null);
     }
@@ -86,7 +86,7 @@ public final class History {
     }
 
     /** The store has returned from the write that led to a point. */
-    void acknowledge(int point, boolean isDurable) {
+    public void acknowledge(int point, boolean isDurable) {
         acknowledged = Math.max(acknowledged, point);
         if (isDurable) {
             durable = Math.max(durable, point);
@@ -136,7 +136,7 @@ public final class History {
     }
 
     /** Forgets what was begun behind a point, acknowledged or not; it is written down again. */
-    void takeBackTo(int point) {
+    public void takeBackTo(int point) {
         listener.takenBackTo(point);
         points.subList(point + 1, points.size()).clear();
         acknowledged = Math.min(acknowledged, point);
@@ -148,15 +148,15 @@ public final class History {
     }
 
     /** Returns the newest point. */
-    int begun() {
+    public int begun() {
         return points.size() - 1;
     }
 
-    int acknowledged() {
+    public int acknowledged() {
         return acknowledged;
     }
 
-    int durable() {
+    public int durable() {
         return durable;
     }
 
@@ -166,12 +166,12 @@ public final class History {
     }
 
     /** Returns a fingerprint of the promises. */
-    long obligations() {
+    public long obligations() {
         return Page.mix(Page.mix(Page.mix(acknowledged, durable), copiedAt), last().sequence());
     }
 
     /** Returns the point with a sequence number, or -1 if that is in the middle of a batch. */
-    int pointOf(long sequence) {
+    public int pointOf(long sequence) {
         for (int point = 0; point < points.size(); point++) {
             if (points.get(point).sequence() == sequence) {
                 return point;
@@ -180,12 +180,12 @@ public final class History {
         return -1;
     }
 
-    long sequence(int point) {
+    public long sequence(int point) {
         return points.get(point).sequence();
     }
 
     /** Returns what can be read at a point. */
-    SortedMap<String, SortedMap<String, String>> readable(int point, long nowMillis) {
+    public SortedMap<String, SortedMap<String, String>> readable(int point, long nowMillis) {
         return points.get(point).state().readableAt(nowMillis);
     }
 
@@ -194,7 +194,7 @@ public final class History {
     }
 
     /** Returns all keys that were ever written. */
-    Set<String> keys() {
+    public Set<String> keys() {
         return keys;
     }
 
@@ -202,7 +202,7 @@ public final class History {
      * Returns a write for a store that came up at a point: as long as the one that was lost, so
      * that whatever is left of those behind it would fit again, but with other values.
      */
-    List<Change> next(int point) {
+    public List<Change> next(int point) {
         return again(point).stream().map(Change::inUpperCase).toList();
     }
 

@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import java.util.List;
 
 /** Told of every change of a {@link History}, so that somebody else can keep it, too. */
-interface HistoryListener {
+public interface HistoryListener {
 
     /** Told by histories that nobody else keeps. */
     HistoryListener NONE =

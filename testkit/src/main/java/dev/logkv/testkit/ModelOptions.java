@@ -12,7 +12,7 @@ import java.util.Locale;
  * Options of a store under which random operations are run. They decide when what is flushed and
  * merged and in which pieces, and must not decide what a reader sees.
  */
-record ModelOptions(Options options, TreeShape shape) {
+public record ModelOptions(Options options, TreeShape shape) {
 
     /** Hardly ever full in one stream: flushed when that is asked for. */
     private static final long LARGE_SEGMENT_BYTES = 1 << 20;
@@ -24,7 +24,7 @@ record ModelOptions(Options options, TreeShape shape) {
      *
      * @param lz4 whether LZ4 can be used
      */
-    static List<ModelOptions> sets(boolean lz4) {
+    public static List<ModelOptions> sets(boolean lz4) {
         Durability buffered = Durability.BUFFERED;
         Durability sync = Durability.SYNC;
         List<ModelOptions> sets = new ArrayList<>();

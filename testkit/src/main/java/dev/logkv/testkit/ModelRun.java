@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <p>For one thread.
  */
-final class ModelRun {
+public final class ModelRun {
 
     private final ModelSession session;
     private final StoreHome home;
@@ -48,7 +48,7 @@ final class ModelRun {
      * @return what the store answered, as a number
      * @throws AssertionError if the store differs from the model
      */
-    static long of(StoreHome home, OperationStream operations, Iterable<Integer> numbers) {
+    public static long of(StoreHome home, OperationStream operations, Iterable<Integer> numbers) {
         ModelRun run = new ModelRun(home, operations.keys());
         int at = -1;
         StoreOperation operation = null;

@@ -4,7 +4,7 @@ package dev.logkv.testkit;
  * An endless stream of operations on a store. Operation n depends only on the seed and n, so a
  * failure is described by the seed and the numbers of the operations that cause it.
  */
-interface OperationStream {
+public interface OperationStream {
 
     long seed();
 

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** One immutable page of a file's content, shared by every content that has it. */
-final class Page {
+public final class Page {
 
     /** The page of the memory and of the page cache: what a mapping writes back as a whole. */
     static final int BYTES = 4096;
@@ -49,7 +49,7 @@ final class Page {
     }
 
     /** Adds a value to a hash; order matters. */
-    static long mix(long hash, long value) {
+    public static long mix(long hash, long value) {
         long mixed = (hash + 0x9E3779B97F4A7C15L ^ value) * 0xBF58476D1CE4E5B9L;
         return mixed ^ mixed >>> 29;
     }

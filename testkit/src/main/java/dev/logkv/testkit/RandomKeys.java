@@ -43,7 +43,7 @@ public final class RandomKeys {
      * Returns distinct keys in ascending order. They form a few groups with a common prefix, from
      * none to hundreds of bytes long. Many are prefixes of others, or end in 0x00 or 0xff.
      */
-    static RandomKeys sorted(long seed, int count) {
+    public static RandomKeys sorted(long seed, int count) {
         SplittableRandom random = new SplittableRandom(seed);
         int[] prefixBytes = {0, 3, 8, random.nextInt(9, 40), random.nextInt(4) == 0 ? 500 : 17};
         byte[] alphabet = {0x00, 0x00, 0x01, 0x7f, (byte) 0x80, (byte) 0xff, (byte) 0xff};

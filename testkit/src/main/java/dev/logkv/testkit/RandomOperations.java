@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /** Random operations over the whole API of a store. */
-final class RandomOperations implements OperationStream {
+public final class RandomOperations implements OperationStream {
 
     /**
      * Buckets by slot; slot 0 is the default bucket. Two slots share a name: one may still hold a
@@ -39,7 +39,7 @@ final class RandomOperations implements OperationStream {
      * @param powerLosses whether the machine may lose power. What that takes depends on the options
      *     of the store, so that its output does too
      */
-    RandomOperations(long seed, boolean powerLosses) {
+    public RandomOperations(long seed, boolean powerLosses) {
         this.seed = seed;
         this.powerLosses = powerLosses;
         this.keys = new RandomKeys(seed);

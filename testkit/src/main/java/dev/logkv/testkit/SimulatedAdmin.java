@@ -11,16 +11,16 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /** Work on stores that nobody has open, mostly on a simulated file system. */
-final class SimulatedAdmin {
+public final class SimulatedAdmin {
 
     private SimulatedAdmin() {}
 
-    static StoreAdmin of(FileSystem fs) {
+    public static StoreAdmin of(FileSystem fs) {
         VirtualClock clock = new VirtualClock();
         return new StoreAdmin(fs, new SimulatedScheduler(1, clock), clock, new SplittableRandom(1));
     }
 
-    static void assertSound(SimulatedFileSystem fs) {
+    public static void assertSound(SimulatedFileSystem fs) {
         assertSound(fs, SimulatedStore.PATH);
     }
 
@@ -29,7 +29,7 @@ final class SimulatedAdmin {
      *
      * @throws AssertionError if anything is damaged
      */
-    static void assertSound(FileSystem fs, Path path) {
+    public static void assertSound(FileSystem fs, Path path) {
         if (hasOnlyUnfinishedFiles(fs, path)) {
             return;
         }
@@ -40,7 +40,7 @@ final class SimulatedAdmin {
     }
 
     /** Returns whether there is no store yet. */
-    static boolean hasOnlyUnfinishedFiles(FileSystem fs, Path path) {
+    public static boolean hasOnlyUnfinishedFiles(FileSystem fs, Path path) {
         try (Directory directory = fs.openDirectory(path)) {
             return directory.list().stream().allMatch(name -> name.endsWith(".tmp"));
         } catch (IOException e) {

@@ -348,7 +348,7 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         return bytesMax;
     }
 
-    synchronized long freeBytes() {
+    public synchronized long freeBytes() {
         inodes.stream().filter(inode -> !inode.isInUse()).toList().forEach(this::releaseIfUnused);
         return Math.max(0, bytesMax - inodes.stream().mapToLong(Inode::size).sum());
     }
@@ -371,7 +371,7 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         return options;
     }
 
-    Collection<DirectoryNode> directories() {
+    public Collection<DirectoryNode> directories() {
         return directories.values();
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The wall clock is not the one by which tasks wait: how long they do depends on the options,
  * and what has expired must not.
  */
-final class SimulatedHome implements StoreHome {
+public final class SimulatedHome implements StoreHome {
 
     private static final Path DIRECTORY = Path.of("/store");
     private static final int IMAGES_MAX = 16;
@@ -35,7 +35,7 @@ final class SimulatedHome implements StoreHome {
     private SimulatedFileSystem fs;
     private SimulatedScheduler scheduler;
 
-    SimulatedHome(long seed, Options options, TreeShape shape) {
+    public SimulatedHome(long seed, Options options, TreeShape shape) {
         this.options = options;
         this.shape = shape;
         this.random = new SplittableRandom(seed);

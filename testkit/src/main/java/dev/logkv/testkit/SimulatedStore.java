@@ -64,7 +64,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
     }
 
     /** Opens a store in any directory. */
-    static SimulatedStore open(
+    public static SimulatedStore open(
             FileSystem fs,
             Path path,
             Options options,
@@ -79,7 +79,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
     }
 
     /** Opens a store to be read only, whoever has it open. */
-    static SimulatedStore openReadOnly(
+    public static SimulatedStore openReadOnly(
             Ground ground, Options options, long seed, VirtualClock clock) {
         SimulatedScheduler scheduler = new SimulatedScheduler(seed, clock);
         Environment environment =

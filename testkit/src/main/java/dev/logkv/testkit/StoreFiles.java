@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The files of a store that is closed, compared with what its manifest lists. */
-final class StoreFiles {
+public final class StoreFiles {
 
     private StoreFiles() {}
 
-    static void assertAllNeeded(SimulatedFileSystem fs) {
+    public static void assertAllNeeded(SimulatedFileSystem fs) {
         assertAllNeeded(fs, SimulatedStore.PATH);
     }
 

@@ -4,7 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 
 /** The world in which a store lives while random operations are run against it. */
-interface StoreHome extends AutoCloseable {
+public interface StoreHome extends AutoCloseable {
 
     /** The options of the store. */
     Options options();

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads everything that is in a store, in every way there is, and lets them confirm each other. */
-final class StoreReader {
+public final class StoreReader {
 
     private static final String ABSENT = "(absent)";
 
@@ -39,7 +39,7 @@ final class StoreReader {
      * @param keys are also looked for where no scan shows them
      * @throws AssertionError if two ways to read disagree
      */
-    static SortedMap<String, SortedMap<String, String>> read(LogKV db, Set<String> keys) {
+    public static SortedMap<String, SortedMap<String, String>> read(LogKV db, Set<String> keys) {
         SortedMap<String, SortedMap<String, String>> content = new TreeMap<>();
         content.put("", read((Bucket) db, keys));
         for (String name : db.bucketNames()) {

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * The workloads of the crash tests that are about tables: memtables are flushed, tables merged, and
  * what is not needed any more deleted, with all that may come in between.
  */
-final class TreeWorkloads {
+public final class TreeWorkloads {
 
     private static final int BLOCK_BYTES = 512;
 
@@ -33,7 +33,7 @@ final class TreeWorkloads {
     }
 
     /** Returns all workloads of a seed. */
-    static List<CrashWorkload> all(long seed) {
+    public static List<CrashWorkload> all(long seed) {
         return List.of(
                 new TreeWorkloads(seed, 7).flushes(),
                 new TreeWorkloads(seed, 7).flushesUnderGroups(),

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /** The actions of one workload while it is being written, out of a seed. */
-final class WorkloadScript {
+public final class WorkloadScript {
 
     /** How many times as closely as in an ordinary run the workloads are looked at. */
     private static final int CLOSENESS = Integer.getInteger("logkv.crash.closeness", 1);
@@ -26,7 +26,7 @@ final class WorkloadScript {
     /**
      * @param keys how many different ones there are
      */
-    WorkloadScript(long seed, int keys) {
+    public WorkloadScript(long seed, int keys) {
         this.seed = seed;
         this.keys = keys;
         this.random = new SplittableRandom(seed);
@@ -75,25 +75,25 @@ final class WorkloadScript {
     }
 
     /** Returns what was written so far. */
-    List<StoreAction> actions() {
+    public List<StoreAction> actions() {
         return List.copyOf(actions);
     }
 
-    void add(StoreAction action) {
+    public void add(StoreAction action) {
         actions.add(action);
     }
 
-    void put(Durability durability, int bytesMin, int bytesMax) {
+    public void put(Durability durability, int bytesMin, int bytesMax) {
         actions.add(StoreAction.write(change("", bytesMin, bytesMax), durability));
     }
 
-    void putAll(int count, Durability durability, int bytesMin, int bytesMax) {
+    public void putAll(int count, Durability durability, int bytesMin, int bytesMax) {
         for (int i = 0; i < count; i++) {
             put(durability, bytesMin, bytesMax);
         }
     }
 
-    List<Change> changes(int count, int bytesMin, int bytesMax) {
+    public List<Change> changes(int count, int bytesMin, int bytesMax) {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             changes.add(change("", bytesMin, bytesMax));
@@ -101,18 +101,18 @@ final class WorkloadScript {
         return changes;
     }
 
-    Change change(String bucket, int bytesMin, int bytesMax) {
+    public Change change(String bucket, int bytesMin, int bytesMax) {
         return Change.put(bucket, key(), text(number(bytesMin, bytesMax)));
     }
 
     /** Returns a delete of some neighbouring keys; now and then of all behind one. */
-    Change rangeDelete(String bucket) {
+    public Change rangeDelete(String bucket) {
         int from = number(0, keys);
         int to = number(from + 1, keys + 2);
         return Change.deleteRange(bucket, key(from), to > keys ? "" : key(to));
     }
 
-    String key() {
+    public String key() {
         return key(number(0, keys));
     }
 

@@ -1,5 +1,6 @@
 package dev.logkv.testkit;
 
+import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 

@@ -1,5 +1,7 @@
 package dev.logkv.testkit;
 
+import static dev.logkv.build.Utf8.bytes;
+
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
@@ -81,10 +83,6 @@ abstract class SimulationFixture {
 
     static MemorySegment text(String text) {
         return MemorySegment.ofArray(bytes(text));
-    }
-
-    static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Returns as many bytes of one value. */

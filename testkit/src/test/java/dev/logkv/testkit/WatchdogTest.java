@@ -2,6 +2,7 @@ package dev.logkv.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Watchdog;
 import java.io.IOException;
 import java.util.List;

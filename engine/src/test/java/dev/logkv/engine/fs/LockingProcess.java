@@ -1,6 +1,7 @@
 package dev.logkv.engine.fs;
 
 import dev.logkv.LogKVException;
+import dev.logkv.build.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,13 +40,10 @@ final class LockingProcess implements AutoCloseable {
     static LockingProcess start(Path directory, Then then, String... around) throws IOException {
         List<String> command = new ArrayList<>(List.of(around));
         command.addAll(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
+                ChildJvm.command(
                         System.getProperty("java.class.path"),
-                        LockingProcess.class.getName(),
+                        LockingProcess.class,
+                        List.of(),
                         directory.toString(),
                         then.name()));
         return new LockingProcess(

@@ -1,11 +1,11 @@
 package dev.logkv.kafka.streams.process;
 
+import dev.logkv.build.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -39,13 +39,11 @@ final class ChildProcess implements AutoCloseable {
 
     private static ChildProcess start(
             Path log, String classPath, Class<?> program, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // A killed process leaves its temporary files, such as the library of RocksDB.
-        command.add("-Djava.io.tmpdir=" + log.toAbsolutePath().getParent());
-        command.addAll(List.of("-Xmx512m", "-cp", classPath));
-        command.add(program.getName());
-        command.addAll(List.of(arguments));
+        String temporary = "-Djava.io.tmpdir=" + log.toAbsolutePath().getParent();
+        // With the optimizing compiler, because the comparisons with RocksDB measure these JVMs.
+        List<String> options = List.of(temporary, "-Xmx512m", "-XX:TieredStopAtLevel=4", "-da");
+        List<String> command = ChildJvm.command(classPath, program, options, arguments);
         try {
             return new ChildProcess(
                     new ProcessBuilder(command)

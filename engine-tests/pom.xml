@@ -1,0 +1,155 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.logkv</groupId>
+        <artifactId>logkv-parent</artifactId>
+        <version>${revision}</version>
+    </parent>
+
+    <artifactId>logkv-engine-tests</artifactId>
+    <name>LogKV engine tests</name>
+    <description>The tests of the engine that need the test kit, by subject.</description>
+
+    <properties>
+        <!-- Only tests: there is nothing to publish. -->
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <locales.skip>false</locales.skip>
+        <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module.
+             Lincheck attaches an agent, of which the JVM would warn. -->
+        <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.jvm.args>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.jetbrains.lincheck</groupId>
+            <artifactId>lincheck</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <!-- A FUSE file system that loses power, mounted by a child JVM; needs libfuse3 to run. -->
+        <dependency>
+            <groupId>org.cryptomator</groupId>
+            <artifactId>jfuse</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <!-- The contract of Java's maps as tests, which are written for JUnit 3. -->
+        <dependency>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava-testlib</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
+    <profiles>
+        <!-- The crash, fault and corruption suites with their large counts. A suite fails if it does not
+             reach its count. What each property means: docs/testing.md. -->
+        <profile>
+            <id>crash</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <logkv.crash.images>1000000</logkv.crash.images>
+                                <logkv.crash.recoveries>20000</logkv.crash.recoveries>
+                                <logkv.crash.oneIn>1</logkv.crash.oneIn>
+                                <logkv.fault.count>200000</logkv.fault.count>
+                                <logkv.fault.stride>1</logkv.fault.stride>
+                                <logkv.damage.log>60000</logkv.damage.log>
+                                <logkv.damage.tables>500000</logkv.damage.tables>
+                                <logkv.bugs.stride>1</logkv.bugs.stride>
+                                <logkv.heap.stride>1</logkv.heap.stride>
+                                <logkv.map.stride>1</logkv.map.stride>
+                                <logkv.kill.count>100</logkv.kill.count>
+                                <logkv.pages.stores>4</logkv.pages.stores>
+                                <logkv.lincheck.programs>100</logkv.lincheck.programs>
+                                <logkv.model.operations>16000000</logkv.model.operations>
+                                <logkv.model.deleteHeavy>500</logkv.model.deleteHeavy>
+                                <logkv.queues.steps>30000</logkv.queues.steps>
+                                <logkv.transactions.count>1000000</logkv.transactions.count>
+                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
+                                <logkv.systems.tests>all</logkv.systems.tests>
+                                <logkv.year.seeds>50</logkv.year.seeds>
+                                <logkv.corruption.seeds>200</logkv.corruption.seeds>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- Mutation testing of one engine package with its own fast tests. Surviving mutants are
+             listed in target/pit-reports. -->
+        <profile>
+            <id>mutations</id>
+            <properties>
+                <mutations.package>log</mutations.package>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.pitest</groupId>
+                        <artifactId>pitest-maven</artifactId>
+                        <version>1.30.0</version>
+                        <dependencies>
+                            <dependency>
+                                <groupId>org.pitest</groupId>
+                                <artifactId>pitest-junit5-plugin</artifactId>
+                                <version>1.2.3</version>
+                            </dependency>
+                        </dependencies>
+                        <configuration>
+                            <crossModule>true</crossModule>
+                            <targetClasses>
+                                <param>dev.logkv.engine.${mutations.package}.*</param>
+                            </targetClasses>
+                            <targetTests>
+                                <param>dev.logkv.engine.${mutations.package}.*Test</param>
+                            </targetTests>
+                            <excludedTestClasses>
+                                <param>dev.logkv.engine.version.ManifestCrashTest</param>
+                                <param>dev.logkv.engine.version.ManifestFaultTest</param>
+                            </excludedTestClasses>
+                            <jvmArgs>
+                                <value>--enable-native-access=ALL-UNNAMED</value>
+                                <value>-ea</value>
+                                <value>-Xmx1g</value>
+                                <value>-Dlogkv.root=${maven.multiModuleProjectDirectory}</value>
+                            </jvmArgs>
+                            <threads>2</threads>
+                            <outputFormats>
+                                <param>XML</param>
+                                <param>HTML</param>
+                            </outputFormats>
+                            <timestampedReports>false</timestampedReports>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <phase>test</phase>
+                                <goals>
+                                    <goal>mutationCoverage</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
+</project>

@@ -1,0 +1,147 @@
+package dev.logkv.tests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.testing.ConcurrentNavigableMapTestSuiteBuilder;
+import com.google.common.collect.testing.TestStringSortedMapGenerator;
+import com.google.common.collect.testing.features.CollectionFeature;
+import com.google.common.collect.testing.features.CollectionSize;
+import com.google.common.collect.testing.features.MapFeature;
+import com.google.common.collect.testing.testers.MapEntrySetTester;
+import dev.logkv.Bucket;
+import dev.logkv.Codec;
+import dev.logkv.Cursor;
+import dev.logkv.KeyCodec;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.Range;
+import dev.logkv.Transaction;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import junit.framework.TestCase;
+import junit.framework.TestFailure;
+import junit.framework.TestResult;
+import junit.framework.TestSuite;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Guava's tests of the contract of Java's concurrent and navigable maps, on a bucket as a map. They
+ * test its parts, its descending map and all its sets, too.
+ */
+class MapContractTest {
+
+    /** One test in so many runs; 1 for all. A prime number, so that some of every kind run. */
+    private static final int STRIDE = Integer.getInteger("logkv.map.stride", 11);
+
+    /** How many failed tests are shown. */
+    private static final int FAILURES_MAX = 5;
+
+    @ParameterizedTest(name = "in a transaction: {0}")
+    @ValueSource(booleans = {false, true})
+    void map_ofABucket_keepsTheContractOfJavasMaps(boolean isInTransaction) {
+        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+            LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock()).db();
+            ClearedBuckets buckets = new ClearedBuckets(db, isInTransaction);
+            List<TestCase> all = new ArrayList<>();
+            addTests(suite(buckets), all);
+            TestResult result = new TestResult();
+            for (int i = 0; i < all.size(); i += STRIDE) {
+                buckets.reuse();
+                all.get(i).run(result);
+            }
+            buckets.reuse();
+            System.out.printf(
+                    Locale.ROOT,
+                    "contract of maps: %d of %d tests\n",
+                    result.runCount(),
+                    all.size());
+            Stream<TestFailure> failures =
+                    Stream.concat(
+                            Collections.list(result.errors()).stream(),
+                            Collections.list(result.failures()).stream());
+            assertThat(failures.limit(FAILURES_MAX).map(f -> f + "\n" + f.trace())).isEmpty();
+            assertThat(result.runCount()).isGreaterThan(30_000 / STRIDE);
+            assertThat(db.stats().cursors()).isZero();
+            db.close();
+        }
+    }
+
+    private static TestSuite suite(ClearedBuckets buckets) {
+        return ConcurrentNavigableMapTestSuiteBuilder.using(buckets)
+                .named("bucket")
+                .withFeatures(
+                        MapFeature.GENERAL_PURPOSE,
+                        CollectionFeature.SUPPORTS_ITERATOR_REMOVE,
+                        CollectionFeature.KNOWN_ORDER,
+                        CollectionSize.ANY)
+                // An entry shows one moment and cannot be set, as in ConcurrentSkipListMap.
+                .suppressing(
+                        MapEntrySetTester.getSetValueMethod(),
+                        MapEntrySetTester.getSetValueWithNullValuesAbsentMethod(),
+                        MapEntrySetTester.getIteratorSetValueAndRemove())
+                .createTestSuite();
+    }
+
+    private static void addTests(TestSuite suite, List<TestCase> all) {
+        for (junit.framework.Test test : Collections.list(suite.tests())) {
+            if (test instanceof TestSuite inner) {
+                addTests(inner, all);
+            } else {
+                all.add((TestCase) test);
+            }
+        }
+    }
+
+    /** Makes each map of a test from a bucket of its own, and uses them again for the next test. */
+    private static final class ClearedBuckets extends TestStringSortedMapGenerator {
+
+        private final LogKV db;
+        private final boolean isInTransaction;
+        private final List<Transaction> open = new ArrayList<>();
+        private int used;
+
+        ClearedBuckets(LogKV db, boolean isInTransaction) {
+            this.isInTransaction = isInTransaction;
+            this.db = db;
+        }
+
+        void reuse() {
+            open.forEach(Transaction::close);
+            open.clear();
+            used = 0;
+        }
+
+        @Override
+        protected SortedMap<String, String> create(Map.Entry<String, String>[] entries) {
+            Bucket bucket = db.bucket("map " + used++);
+            try (Cursor old = bucket.scan(Range.all())) {
+                while (old.next()) {
+                    bucket.delete(old.key());
+                }
+            }
+            SortedMap<String, String> map = bucket.asMap(KeyCodec.ofString(), Codec.ofString());
+            // A transaction sees half of the entries in the store, and half as its own writes.
+            int half = entries.length / 2;
+            for (int i = 0; i < half; i++) {
+                map.put(entries[i].getKey(), entries[i].getValue());
+            }
+            if (isInTransaction) {
+                open.add(db.begin());
+                map = open.getLast().asMap(bucket, KeyCodec.ofString(), Codec.ofString());
+            }
+            for (int i = half; i < entries.length; i++) {
+                map.put(entries[i].getKey(), entries[i].getValue());
+            }
+            return map;
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.Durability.SYNC;
+
+import dev.logkv.Backup;
+import dev.logkv.Options;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.store.StoreAccess;
+import dev.logkv.testkit.Ground;
+import dev.logkv.testkit.History;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedScheduler;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.StoreDriver;
+import dev.logkv.testkit.StoreReader;
+import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.WorkloadScript;
+import dev.logkv.tests.corruption.SmallTrees;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+
+/**
+ * A small store on a simulated file system with its history, and a directory with backups, which
+ * may be made while the store is open.
+ */
+public final class BackupHome {
+
+    public static final Path BACKUPS = Path.of("/backups");
+
+    /** Where stores are restored to. */
+    public static final Path RESTORED = Path.of("/restored");
+
+    /** Two runs make a merge. */
+    public static final TreeShape SHAPE = new TreeShape(4 << 10, 2, 1, 512);
+
+    private static final Options OPTIONS = SmallTrees.OPTIONS;
+    static final long SEED = 3;
+
+    final SimulatedFileSystem fs;
+    final Path path;
+    final History history;
+    final VirtualClock clock;
+    final StoreDriver driver;
+
+    BackupHome(SimulatedFileSystem fs) {
+        this(fs, SimulatedStore.PATH, new History(), new VirtualClock(), SEED);
+    }
+
+    /**
+     * Opens a store that may be there already, at the end of a history.
+     *
+     * @param seed of the id of a new one
+     */
+    BackupHome(SimulatedFileSystem fs, Path path, History history, VirtualClock clock, long seed) {
+        this.fs = fs;
+        this.path = path;
+        this.history = history;
+        this.clock = clock;
+        this.driver =
+                new StoreDriver(
+                        new Elsewhere(new SimulatedGround(fs), path),
+                        history,
+                        OPTIONS,
+                        SHAPE,
+                        seed,
+                        clock,
+                        Arena::allocate,
+                        StoreAccess::submit);
+        driver.open();
+    }
+
+    /** A ground with the store in another directory. */
+    private record Elsewhere(Ground ground, Path path) implements Ground {
+
+        @Override
+        public FileSystem fileSystem() {
+            return ground.fileSystem();
+        }
+
+        @Override
+        public void boundary(String label) {
+            ground.boundary(label);
+        }
+
+        @Override
+        public Ground afterCrash(boolean powerLoss) {
+            return new Elsewhere(ground.afterCrash(powerLoss), path);
+        }
+
+        @Override
+        public void assertNothingLeaked() {
+            ground.assertNothingLeaked();
+        }
+
+        @Override
+        public void close() {
+            ground.close();
+        }
+    }
+
+    BackupRepository backups() {
+        return backups(fs);
+    }
+
+    /** Returns the backups on another file system, such as what a crash has left. */
+    BackupRepository backups(FileSystem other) {
+        return new BackupRepository(
+                other,
+                new SimulatedScheduler(1, clock),
+                clock,
+                new SplittableRandom(clock.millis()),
+                BACKUPS);
+    }
+
+    /** Stores entries that a seed decides on, synced. A minute passes. */
+    void write(int seed, int count) {
+        WorkloadScript script = new WorkloadScript(seed, 20);
+        script.putAll(count, SYNC, 20, 900);
+        script.actions().forEach(driver::perform);
+        clock.advance(60_000);
+    }
+
+    /** Makes a backup of this store. */
+    Backup.Created create() {
+        return backups().create(path, ProgressListener.NONE);
+    }
+
+    /** Makes a backup of this store, although the backups are of a copy of it. */
+    Backup.Created adopt() {
+        return backups().adopting().create(path, ProgressListener.NONE);
+    }
+
+    /** Restores a moment, compares the store with the history, and deletes it. */
+    Backup.Restored check(RestorePoint moment) throws IOException {
+        return check(fs, moment);
+    }
+
+    Backup.Restored check(SimulatedFileSystem other, RestorePoint moment) throws IOException {
+        Backup.Restored restored = backups(other).restore(RESTORED, moment, ProgressListener.NONE);
+        checkRestored(other, restored.sequence());
+        delete(other, RESTORED);
+        return restored;
+    }
+
+    /** Opens the restored store, and compares it with the history. */
+    void checkRestored(SimulatedFileSystem other, long sequence) {
+        SimulatedStore store =
+                SimulatedStore.open(other, RESTORED, OPTIONS, SHAPE, SEED, clock, Arena::allocate);
+        try {
+            long found = store.db().stats().sequence();
+            if (found != sequence || history.pointOf(found) < 0) {
+                throw new AssertionError("came up with " + found + ", not " + sequence);
+            }
+            var expected = history.readable(history.pointOf(found), clock.millis());
+            var content = StoreReader.read(store.db(), history.keys());
+            if (!content.equals(expected)) {
+                throw new AssertionError(
+                        "at %s there is %s, not %s".formatted(sequence, content, expected));
+            }
+        } finally {
+            store.db().close();
+        }
+    }
+
+    static void delete(SimulatedFileSystem fs, Path path) throws IOException {
+        try (Directory directory = fs.openDirectory(path)) {
+            for (String name : directory.list()) {
+                directory.delete(name);
+            }
+        }
+        fs.deleteDirectory(path);
+    }
+
+    /** Closes the store, and checks that nothing is left open anywhere. */
+    void close() {
+        driver.close();
+        fs.assertNothingLeaked();
+        fs.close();
+    }
+}

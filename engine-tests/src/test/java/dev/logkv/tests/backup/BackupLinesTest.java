@@ -1,0 +1,418 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.Durability.BUFFERED;
+import static dev.logkv.Durability.SYNC;
+import static dev.logkv.build.Utf8.bytes;
+import static dev.logkv.tests.backup.BackupHome.BACKUPS;
+import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Backup;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.testkit.Change;
+import dev.logkv.testkit.History;
+import dev.logkv.testkit.SimulatedAdmin;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.StoreAction;
+import dev.logkv.testkit.StoreReader;
+import dev.logkv.tests.corruption.DamagedStore;
+import dev.logkv.tests.corruption.SmallTrees;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.junit.jupiter.api.Test;
+
+/** Backups of stores that were repaired, replaced, or restored from a backup that is gone. */
+class BackupLinesTest {
+
+    private static final Path COPY = Path.of("/copy");
+
+    private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+    private final BackupHome home = new BackupHome(fs);
+    private int seed;
+
+    private void write(BackupHome store, int count) {
+        store.write(++seed, count);
+    }
+
+    /** Its log begins like that of a new store, but it has tables already. */
+    @Test
+    void restore_ofARepairedStore_hasWhatWasRepaired() throws IOException {
+        write(home, 20);
+        home.driver.close();
+        SimulatedAdmin.of(fs).repair(home.path, COPY, ProgressListener.NONE);
+        home.backups().keepLog(COPY, 1 << 30);
+        home.backups().create(COPY, ProgressListener.NONE);
+        SimulatedStore store = open(COPY);
+        put(store, "new");
+        var expected = StoreReader.read(store.db(), home.history.keys());
+        assertThat(expected.get("")).hasSizeGreaterThan(1);
+        RestorePoint wanted = new RestorePoint.AtSequence(store.db().stats().sequence());
+        put(store, "newer");
+        store.db().flush();
+        put(store, "newest");
+        home.backups().create(COPY, ProgressListener.NONE);
+        store.db().close();
+
+        home.backups().restore(RESTORED, wanted, ProgressListener.NONE);
+        SimulatedStore restored = open(RESTORED);
+        assertThat(StoreReader.read(restored.db(), home.history.keys())).isEqualTo(expected);
+        restored.db().close();
+        BackupHome.delete(fs, RESTORED);
+        home.backups().prune(1); // and with the first backup what is before its log
+        assertThatThrownBy(() -> home.backups().restore(RESTORED, wanted, ProgressListener.NONE))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("the first moment after it is");
+        fs.assertNothingLeaked();
+    }
+
+    private SimulatedStore open(Path path) {
+        return SimulatedStore.open(
+                fs,
+                path,
+                SmallTrees.OPTIONS,
+                BackupHome.SHAPE,
+                BackupHome.SEED,
+                home.clock,
+                Arena::allocate);
+    }
+
+    private static void put(SimulatedStore store, String key) {
+        store.db().put(key.getBytes(StandardCharsets.UTF_8), new byte[] {'1'});
+        store.clock().advance(1_000);
+    }
+
+    @Test
+    void prune_withADamagedNewestBackup_keepsTheNewestThatCanBeRead() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            write(home, 10);
+            home.create();
+        }
+        SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
+        requireNonNull(files.get("000000000003.backup"))[100] ^= 1;
+        BackupHome.delete(fs, BACKUPS);
+        DamagedStore.write(fs, BACKUPS, files);
+
+        assertThat(home.backups().prune(1).backups()).isOne();
+        home.check(new RestorePoint.OfBackup(2));
+        write(home, 10);
+        home.create();
+        assertThat(home.backups().prune(1).backups()).isEqualTo(2);
+        home.check(new RestorePoint.Newest());
+        assertThat(home.backups().verify(ProgressListener.NONE).isSound()).isTrue();
+        home.close();
+    }
+
+    /** Its own file can come back from another copy of the directory. */
+    @Test
+    void create_whileABackupCannotBeRead_leavesWhatThatOneNeeds() throws IOException {
+        write(home, 3);
+        long first = home.create().sequence();
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
+        write(home, 3);
+        home.create();
+        SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
+        String name = "000000000002.backup";
+        byte[] whole = requireNonNull(files.get(name));
+        byte[] damaged = whole.clone();
+        damaged[100] ^= 1;
+        replace(name, damaged);
+        History history = home.history.upTo(home.history.pointOf(first));
+        BackupHome copy = new BackupHome(fs, COPY, history, home.clock, 9);
+        write(copy, 3);
+        copy.create();
+        copy.check(new RestorePoint.Newest());
+
+        replace(name, whole);
+        home.check(new RestorePoint.OfBackup(2));
+        copy.driver.close();
+        home.close();
+    }
+
+    private void replace(String name, byte[] content) throws IOException {
+        SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
+        files.put(name, content);
+        BackupHome.delete(fs, BACKUPS);
+        DamagedStore.write(fs, BACKUPS, files);
+    }
+
+    /** Whoever has no space left deletes backups. */
+    @Test
+    void prune_onAFullDevice_makesRoom() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        for (int i = 0; i < 4; i++) {
+            write(home, 20);
+            home.driver.perform(new StoreAction.Flush());
+            write(home, 2);
+            home.create();
+        }
+        try (Directory directory = fs.openDirectory(BACKUPS)) {
+            fs.limit(directory.deviceBytes() - directory.freeBytes());
+            assertThat(directory.freeBytes()).isZero();
+        }
+        for (int keep = 3; keep > 0; keep--) {
+            assertThat(home.backups().prune(keep).bytes()).isPositive();
+        }
+        fs.limit(Long.MAX_VALUE);
+        home.check(new RestorePoint.Newest());
+        home.close();
+    }
+
+    @Test
+    void restore_afterTheClockWasSetBack_hasEverySequenceNumber() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        home.create();
+        for (int i = 0; i < 30; i++) {
+            home.driver.perform(new StoreAction.Create("b" + i % 3));
+            write(home, 1);
+            if (i % 7 == 3) {
+                home.clock.set(home.clock.millis() - 400_000);
+                home.driver.perform(new StoreAction.Flush());
+                home.driver.perform(new StoreAction.Reopen());
+                home.create();
+            }
+            home.driver.perform(new StoreAction.Drop("b" + i % 3));
+        }
+        home.create();
+        Backup.Span span = home.backups().list().spans().getFirst();
+        assertThat(span.firstSequence()).isZero();
+        for (long sequence = 0; sequence <= span.lastSequence(); sequence++) {
+            if (home.history.pointOf(sequence) >= 0) {
+                assertThat(home.check(new RestorePoint.AtSequence(sequence)).sequence())
+                        .isEqualTo(sequence);
+            }
+        }
+        home.close();
+    }
+
+    /** The names of files that are gone can be given to others. */
+    @Test
+    void create_ofAStoreFromADeletedBackup_bringsNothingBackThatIsGone() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        write(home, 20);
+        home.driver.perform(new StoreAction.Flush());
+        write(home, 3);
+        long first = home.create().sequence();
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
+        write(home, 30);
+        home.driver.perform(new StoreAction.Flush());
+        write(home, 3);
+        home.create();
+        home.backups().prune(1);
+        BackupHome copy =
+                new BackupHome(
+                        fs, COPY, home.history.upTo(home.history.pointOf(first)), home.clock, 9);
+        write(copy, 2);
+        copy.adopt();
+        write(home, 3);
+        home.adopt();
+
+        assertThat(home.backups().verify(ProgressListener.NONE).problems()).isEmpty();
+        home.check(new RestorePoint.OfBackup(2));
+        copy.check(new RestorePoint.OfBackup(3));
+        home.check(new RestorePoint.OfBackup(4));
+        copy.driver.close();
+        home.close();
+    }
+
+    @Test
+    void follow_aStoreThatIsReplacedByAnother_isRefused_andKeepsTheBackups() throws IOException {
+        write(home, 20);
+        assertThatThrownBy(
+                        () ->
+                                home.backups()
+                                        .follow(
+                                                home.path,
+                                                Duration.ofMinutes(1),
+                                                1,
+                                                _ -> replaceByAnother(),
+                                                ProgressListener.NONE))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("has backups of another store");
+        assertThat(DamagedStore.filesOf(fs, home.path).keySet())
+                .as("it keeps its log for nobody")
+                .isNotEmpty()
+                .noneMatch(name -> name.endsWith(".hold"));
+        home.check(new RestorePoint.Newest());
+        fs.assertNothingLeaked();
+    }
+
+    private boolean replaceByAnother() {
+        home.driver.close();
+        deleteFiles();
+        BackupHome other = new BackupHome(fs, home.path, new History(), home.clock, 9);
+        write(other, 3);
+        other.driver.close();
+        return true;
+    }
+
+    private void deleteFiles() {
+        try (Directory directory = fs.openDirectory(home.path)) {
+            for (String name : directory.list()) {
+                directory.delete(name);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Nothing in the log tells the two loads apart but the time. */
+    @Test
+    void restore_afterABulkLoad_hasThisOne_andNotThatOfAnotherCopy() throws IOException {
+        home.driver.db().load(load -> load.put(bytes("a"), bytes("0")));
+        home.clock.advance(1_000);
+        long begin = home.create().number();
+        home.driver.close();
+        long wanted = loadIntoCopy(begin, "first");
+        loadIntoCopy(begin, "second");
+
+        home.backups()
+                .restore(RESTORED, new RestorePoint.AtSequence(wanted), 2, ProgressListener.NONE);
+        SimulatedStore restored = open(RESTORED);
+        assertThat(restored.db().get(bytes("b"))).isEqualTo(bytes("first"));
+        assertThat(restored.db().get(bytes("after"))).isEqualTo(bytes("1"));
+        restored.db().close();
+        fs.assertNothingLeaked();
+    }
+
+    /** Restores a backup, loads something, and makes a backup; returns its last operation. */
+    private long loadIntoCopy(long backup, String value) throws IOException {
+        home.backups().restore(COPY, new RestorePoint.OfBackup(backup), ProgressListener.NONE);
+        SimulatedStore copy = open(COPY);
+        copy.db().load(load -> load.put(bytes("b"), bytes(value)));
+        copy.clock().advance(1_000);
+        put(copy, "after");
+        long last = home.backups().create(COPY, ProgressListener.NONE).sequence();
+        copy.db().close();
+        BackupHome.delete(fs, COPY);
+        return last;
+    }
+
+    @Test
+    void follow_whileAWriteIsNotDurable_doesNotClaimItsMoment() throws IOException {
+        write(home, 5);
+        long[] written = new long[1];
+        home.backups()
+                .follow(
+                        home.path,
+                        Duration.ofHours(1),
+                        9,
+                        _ -> {
+                            if (written[0] > 0) {
+                                return false;
+                            }
+                            putAll(home, "a", 3);
+                            home.clock.advance(1_000);
+                            written[0] = home.clock.millis();
+                            home.driver.perform(StoreAction.write(Change.put("k", "b"), BUFFERED));
+                            home.clock.advance(1_000);
+                            return true;
+                        },
+                        ProgressListener.NONE);
+
+        home.check(new RestorePoint.AtTime(written[0] - 1));
+        assertThatThrownBy(() -> home.check(new RestorePoint.AtTime(written[0])))
+                .isInstanceOf(IllegalArgumentException.class);
+        home.close();
+    }
+
+    /** All values have the same length, so the records of both stores lie in the same places. */
+    @Test
+    void follow_aStoreThatIsRestoredInItsPlace_goesOnWithThatOne() throws IOException {
+        putAll(home, "a", 10);
+        long wanted = home.create().sequence();
+        List<BackupHome> stores = new ArrayList<>(List.of(home));
+        int[] rounds = {0};
+        home.backups()
+                .follow(
+                        home.path,
+                        Duration.ofHours(1),
+                        9,
+                        _ -> {
+                            putAll(stores.getLast(), "b", 3);
+                            if (++rounds[0] == 3) {
+                                stores.add(restoreInPlace(wanted));
+                                putAll(stores.getLast(), "c", 15);
+                            }
+                            home.clock.advance(20_000);
+                            return rounds[0] < 9;
+                        },
+                        ProgressListener.NONE);
+        assertThat(home.backups().verify(ProgressListener.NONE).problems()).isEmpty();
+        BackupHome restored = stores.getLast();
+        assertThat(home.backups().list().backups())
+                .extracting(Backup.Entry::line)
+                .containsExactly(1, 1, 2);
+        assertThat(restored.check(new RestorePoint.Newest()).sequence()).isGreaterThan(wanted + 15);
+        home.check(new RestorePoint.OfBackup(2));
+        restored.driver.close();
+        fs.assertNothingLeaked();
+    }
+
+    /** A copy has none of the holds of the original. */
+    @Test
+    void follow_aStoreThatIsReplacedByItsCopy_hasThatKeepItsLog() throws IOException {
+        write(home, 5);
+        List<BackupHome> stores = new ArrayList<>(List.of(home));
+        int[] rounds = {0};
+        home.backups()
+                .follow(
+                        home.path,
+                        Duration.ofHours(1),
+                        99,
+                        _ -> {
+                            if (++rounds[0] == 2) {
+                                stores.add(replaceByCopy());
+                            }
+                            for (int i = 0; i < 3; i++) {
+                                write(stores.getLast(), 3);
+                                stores.getLast().driver.perform(new StoreAction.Flush());
+                            }
+                            return rounds[0] < 6;
+                        },
+                        ProgressListener.NONE);
+
+        assertThat(home.backups().list().spans()).extracting(Backup.Span::line).hasSize(2);
+        stores.getLast().driver.close();
+        fs.assertNothingLeaked();
+    }
+
+    private BackupHome replaceByCopy() {
+        home.driver.db().checkpoint(COPY);
+        home.driver.close();
+        deleteFiles();
+        try {
+            DamagedStore.write(fs, home.path, DamagedStore.filesOf(fs, COPY));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        History history = home.history.upTo(home.history.acknowledged());
+        return new BackupHome(fs, home.path, history, home.clock, 9);
+    }
+
+    private static void putAll(BackupHome store, String value, int count) {
+        for (int i = 0; i < count; i++) {
+            store.driver.perform(StoreAction.write(Change.put("k" + i % 10, value + i % 10), SYNC));
+        }
+    }
+
+    private BackupHome restoreInPlace(long sequence) {
+        home.driver.close();
+        deleteFiles();
+        home.backups()
+                .restore(home.path, new RestorePoint.AtSequence(sequence), ProgressListener.NONE);
+        History history = home.history.upTo(home.history.pointOf(sequence));
+        return new BackupHome(fs, home.path, history, home.clock, 9);
+    }
+}

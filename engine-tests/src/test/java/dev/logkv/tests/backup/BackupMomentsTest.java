@@ -1,0 +1,115 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.Durability.SYNC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Backup;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.testkit.Change;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.StoreAction;
+import dev.logkv.testkit.WorkloadScript;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Restores a store to random moments of its history, and compares it with the model's state. */
+class BackupMomentsTest {
+
+    private static final long SEED = Long.getLong("logkv.backup.seed", 1);
+    private static final int MOMENTS = Integer.getInteger("logkv.backup.moments", 1_000);
+
+    private final SplittableRandom random = new SplittableRandom(SEED);
+    private final WorkloadScript script = new WorkloadScript(SEED, 40);
+
+    /** The last sequence number at each time. */
+    private final TreeMap<Long, Long> sequences = new TreeMap<>();
+
+    private void write(BackupHome home, int count) {
+        for (int i = 0; i < count; i++) {
+            home.clock.advance(random.nextInt(3) * 500L);
+            home.driver.perform(action());
+            sequences.put(home.clock.millis(), home.driver.db().stats().sequence());
+        }
+    }
+
+    /**
+     * The store is open all the time, flushes and merges; some of it is copied by single backups,
+     * and some while it is followed.
+     */
+    @Test
+    void restore_anyMomentOfAHistory_isWhatTheStoreHadThen() throws IOException {
+        BackupHome home = new BackupHome(SimulatedFileSystem.inMemory());
+        sequences.put(home.clock.millis(), 0L);
+        home.backups().keepLog(SimulatedStore.PATH, 1 << 30);
+        home.create();
+        for (int i = 0; i < 6; i++) {
+            write(home, random.nextInt(20, 60));
+            home.create();
+        }
+        home.backups()
+                .follow(
+                        SimulatedStore.PATH,
+                        Duration.ofSeconds(20),
+                        100,
+                        made -> {
+                            write(home, random.nextInt(10));
+                            return home.driver.db().stats().sequence() < 900;
+                        },
+                        ProgressListener.NONE);
+        home.create();
+        Backup.Listing listing = home.backups().list();
+        assertThat(listing.spans()).as("without a gap").hasSize(1);
+        assertThat(listing.backups()).hasSizeGreaterThan(9);
+        Backup.Span span = listing.spans().getFirst();
+        assertThat(span.firstSequence()).isZero();
+        assertThat(span.lastSequence()).isEqualTo(home.driver.db().stats().sequence());
+        for (int i = 0; i < MOMENTS; i++) {
+            if (i % 2 == 0) {
+                long sequence = random.nextLong(span.lastSequence() + 1);
+                assertThat(home.check(new RestorePoint.AtSequence(sequence)).sequence())
+                        .isEqualTo(lastWhole(home, sequence));
+            } else {
+                long millis = random.nextLong(span.first().toEpochMilli(), home.clock.millis() + 1);
+                assertThat(home.check(new RestorePoint.AtTime(millis)).sequence())
+                        .isEqualTo(sequences.floorEntry(millis).getValue());
+            }
+        }
+        System.out.printf(Locale.ROOT, "moments restored: %d\n", MOMENTS);
+        home.close();
+    }
+
+    private static long lastWhole(BackupHome home, long sequence) {
+        long last = sequence;
+        while (home.history.pointOf(last) < 0) {
+            last--;
+        }
+        return last;
+    }
+
+    private StoreAction action() {
+        List<Change> changes = new ArrayList<>();
+        switch (random.nextInt(30)) {
+            case 0 -> {
+                return new StoreAction.Flush();
+            }
+            case 1 -> {
+                return new StoreAction.Compact();
+            }
+            case 2 -> changes.add(script.rangeDelete(""));
+            case 3, 4 -> changes.add(Change.delete(script.key()));
+            case 5, 6, 7 -> changes.add(script.change("bucket", 10, 300));
+            case 8 -> changes.add(script.change("", 2_000, 3_000));
+            case 9, 10, 11 -> changes.addAll(script.changes(random.nextInt(2, 6), 10, 200));
+            default -> changes.add(script.change("", 10, 800));
+        }
+        return new StoreAction.Write(changes, SYNC);
+    }
+}

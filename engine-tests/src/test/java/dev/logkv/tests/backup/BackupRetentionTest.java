@@ -1,0 +1,383 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupSite.COPY;
+import static dev.logkv.tests.backup.BackupSite.KEY;
+import static dev.logkv.tests.backup.BackupSite.MINUTE;
+import static dev.logkv.tests.backup.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Backup;
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.testkit.SimulatedAdmin;
+import dev.logkv.tests.support.Interception;
+import dev.logkv.tests.support.LoggedMessages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which stores a repository accepts, and which of their backups a prune keeps. */
+class BackupRetentionTest {
+
+    private final BackupSite site = new BackupSite();
+
+    @AfterEach
+    void close() {
+        site.fs.assertNothingLeaked();
+    }
+
+    private void begin() {
+        site.put(STORE, "production");
+        site.create(STORE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "checkpoint", "restore", "repair"})
+    void create_ofACopyBesideItsOriginal_isRefusedUntilItAdopts(String way) {
+        begin();
+        switch (way) {
+            case "files" -> site.copy(STORE, COPY);
+            case "restore" -> site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
+            case "repair" -> SimulatedAdmin.of(site.fs).repair(STORE, COPY, NONE);
+            default -> {
+                try (LogKV store = site.open(STORE)) {
+                    store.checkpoint(COPY);
+                }
+            }
+        }
+        site.put(COPY, "staging");
+        site.put(STORE, "still in use");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> site.create(COPY))
+                .withMessageContaining("is a copy of");
+        assertThat(site.numbers()).containsExactly(1L);
+
+        site.backups.adopting().create(COPY, NONE);
+        site.create(COPY);
+        site.backups.prune(1);
+        assertThat(site.numbers()).containsExactly(3L);
+        assertThat(site.newestText()).isEqualTo("staging");
+    }
+
+    @Test
+    void prune_withACopyOnAnotherHost_keepsTheBackupsOfEach() {
+        begin();
+        site.copy(STORE, COPY);
+        BackupRepository remote = on("staging", -1);
+        site.put(STORE, "staging");
+        remote.create(STORE, NONE);
+        remote.create(STORE, NONE);
+        remote.prune(1);
+        assertThat(site.numbers()).containsExactly(1L, 3L);
+
+        site.copy(COPY, STORE);
+        site.create(STORE);
+        assertThat(site.newestText()).isEqualTo("production");
+        remote.create(STORE, NONE);
+        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+        assertThat(site.backups.list().backups())
+                .extracting(Backup.Entry::store)
+                .containsExactly(1, 2, 1, 2);
+    }
+
+    /** Returns the repository as a host sees it on which every directory has one inode. */
+    private BackupRepository on(String host, long inode) {
+        return site.backups(
+                Interception.of(
+                        FileSystem.class,
+                        (_, method, arguments) ->
+                                switch (method.getName()) {
+                                    case "host" -> host;
+                                    case "directoryNumber" -> inode;
+                                    default -> Interception.call(site.fs, method, arguments);
+                                }));
+    }
+
+    /** The roots of all ext4 volumes have one inode number, and a cloned disk keeps its numbers. */
+    @Test
+    void prune_withOnePathAndInodeOnManyHosts_tellsARestartFromACopy() {
+        site.put(STORE, "old");
+        site.copy(STORE, COPY);
+        for (String container : List.of("first", "second")) {
+            site.put(STORE, container);
+            on(container, 2).create(STORE, NONE);
+        }
+        site.copy(COPY, STORE);
+        on("staging", 2).create(STORE, NONE);
+        site.backups.prune(1);
+        assertThat(site.numbers()).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void prune_onACloneOfTheHostsDisk_keepsTheOriginalsBackups() {
+        for (int night = 0; night < 2; night++) {
+            site.put(STORE, "production");
+            on("production", 2).create(STORE, NONE);
+            site.backups.prune(1);
+        }
+        site.put(STORE, "staging");
+        assertThat(
+                        LoggedMessages.containing(
+                                "adopting", () -> on("staging", 2).create(STORE, NONE)))
+                .hasSize(1);
+        site.backups.prune(1);
+
+        assertThat(site.textOf(2)).isEqualTo("production");
+        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+    }
+
+    @Test
+    void create_ofACopyWhoseOriginalWasJustRepaired_isRefused() {
+        begin();
+        site.copy(STORE, COPY);
+        SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+
+        assertThatThrownBy(() -> site.create(COPY)).hasMessageContaining("is a copy of");
+        assertThat(site.create(STORE)).isEqualTo(2);
+    }
+
+    @Test
+    void restore_ofATimeBetweenACheckpointAndItsBackup_isRefused() {
+        long later;
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "in the checkpoint");
+            store.checkpoint(COPY);
+            later = site.put(store, "later");
+        }
+        site.create(COPY);
+
+        assertThatThrownBy(() -> site.textAt(later)).hasMessageContaining("do not have");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restore_thatWouldReturnACopy_isRefusedUntilItAdopts(boolean isRestored) {
+        begin();
+        if (isRestored) {
+            site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
+        } else {
+            site.copy(STORE, COPY);
+        }
+        site.clock.advance(MINUTE);
+        long before = site.put(STORE, "still in use");
+        site.create(STORE);
+        site.copy(COPY, STORE);
+        long after = site.put(STORE, "staging");
+        on("staging", -1).create(STORE, NONE);
+
+        for (RestorePoint moment :
+                List.of(
+                        new RestorePoint.Newest(),
+                        new RestorePoint.AtTime(after),
+                        new RestorePoint.AtSequence(2))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> site.text(moment, BackupRepository.ANY_LINE))
+                    .withMessageContainingAll("is ambiguous", "staging:", "--adopt");
+        }
+        assertThat(site.textOf(3)).isEqualTo("staging");
+        assertThat(site.text(new RestorePoint.AtTime(after), 2)).isEqualTo("staging");
+        assertThat(site.text(new RestorePoint.AtTime(before), 1)).isEqualTo("still in use");
+        on("staging", -1).adopting().create(STORE, NONE);
+        assertThat(site.newestText()).isEqualTo("staging");
+    }
+
+    @Test
+    void restore_ofARestoredStore_isRefusedOnceItsOriginalIsWrittenAgain() {
+        begin();
+        site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
+        site.put(COPY, "successor");
+        site.create(COPY);
+        assertThat(site.newestText()).isEqualTo("successor");
+        site.put(STORE, "only idle");
+        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prune_ofAFreshCheckpointEachNight_countsThemAsOneStore(boolean isDeleted) {
+        try (LogKV store = site.open(STORE)) {
+            for (int night = 1; night <= 3; night++) {
+                Path checkpoint = Path.of("/night" + night);
+                site.put(store, "night " + night);
+                store.checkpoint(checkpoint);
+                site.create(checkpoint);
+                site.backups.prune(2);
+                if (isDeleted) {
+                    site.delete(checkpoint);
+                }
+            }
+            store.checkpoint(COPY);
+        }
+        assertThat(site.numbers()).containsExactly(2L, 3L);
+        assertThat(site.newestText()).isEqualTo("night 3");
+
+        site.put(COPY, "staging");
+        site.delete(Path.of("/night3"));
+        site.create(COPY);
+        site.backups.prune(1);
+        assertThat(site.numbers()).containsExactly(3L, 4L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prune_afterOneOfTheCheckpointsBecameStaging_keepsTheSourcesBackups(boolean isLoaded) {
+        try (LogKV store = site.open(STORE)) {
+            for (Path checkpoint : List.of(Path.of("/night"), COPY)) {
+                site.put(store, "production");
+                store.checkpoint(checkpoint);
+                site.create(checkpoint);
+            }
+        }
+        for (int night = 0; night < 3; night++) {
+            try (LogKV staging = site.open(COPY)) {
+                if (isLoaded) {
+                    staging.load(load -> load.put(KEY, KEY));
+                } else {
+                    site.put(staging, "staging");
+                }
+            }
+            site.create(COPY);
+            site.backups.prune(2);
+        }
+        assertThat(site.numbers()).containsExactly(1L, 2L, 4L, 5L);
+    }
+
+    @Test
+    void create_ofAMovedStore_continuesItsBackups() throws IOException {
+        begin();
+        site.fs.renameDirectory(STORE, COPY);
+        site.put(COPY, "moved");
+        site.create(COPY);
+        assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsOnly(1);
+        assertThat(site.backups.prune(1).backups()).isOne();
+    }
+
+    @Test
+    void create_afterARepairInPlace_continuesInAnotherLine() {
+        begin();
+        long before = site.put(STORE, "before");
+        site.create(STORE);
+        SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+        site.create(STORE);
+
+        assertThat(site.backups.list().backups())
+                .extracting(Backup.Entry::line)
+                .containsExactly(1, 1, 2);
+        assertThat(site.textAt(before)).isEqualTo("before");
+        assertThatThrownBy(
+                        () -> site.text(new RestorePoint.AtSequence(2), BackupRepository.ANY_LINE))
+                .hasMessageContainingAll("occurs in line 1", "--line");
+        assertThat(site.backups.prune(1).backups()).isEqualTo(2);
+        assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsExactly(2);
+        assertThat(site.newestText()).isEqualTo("before");
+    }
+
+    @Test
+    void prune_doesNotCountTheBackupsBeforeLoads() {
+        begin();
+        site.backups.keepLog(STORE, 1 << 30);
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "before");
+            store.load(load -> load.put(KEY, KEY));
+        }
+        site.create(STORE);
+        site.backups.prune(2);
+        assertThat(site.backups.list().backups())
+                .extracting(Backup.Entry::isExtra)
+                .containsExactly(false, true, false);
+    }
+
+    @Test
+    void follow_withFrequentLoads_keepsTheScheduledBackupsAndTheSchedule() {
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "first");
+            site.follow(
+                    2,
+                    round -> {
+                        store.load(load -> load.put(KEY, KEY));
+                        site.clock.advance(15 * MINUTE);
+                        return round < 6;
+                    });
+        }
+        assertThat(site.textOf(1)).isEqualTo("first");
+        assertThat(site.backups.list().backups())
+                .hasSizeGreaterThan(6)
+                .filteredOn(backup -> !backup.isExtra())
+                .hasSize(2);
+    }
+
+    @Test
+    void prune_duringARestore_isDeferred() {
+        begin();
+        site.create(STORE);
+        Set<Backup.Pruned> results = new HashSet<>();
+        site.backups.restore(
+                RESTORED,
+                new RestorePoint.OfBackup(1),
+                (done, total) -> {
+                    if (results.isEmpty()) {
+                        results.add(site.backups.prune(1));
+                    }
+                });
+        assertThat(results).containsExactly(new Backup.Pruned(0, 0, true));
+        assertThat(site.backups.prune(1).backups()).isOne();
+    }
+
+    @Test
+    void restore_fromReadOnlyMediaWithoutLocks_succeeds() {
+        begin();
+        FileSystem media =
+                Interception.of(
+                        FileSystem.class,
+                        (_, method, arguments) -> {
+                            Object result = Interception.call(site.fs, method, arguments);
+                            return result instanceof Directory directory
+                                            && directory.path().equals(BackupHome.BACKUPS)
+                                    ? withoutLocks(directory)
+                                    : result;
+                        });
+        assertThat(
+                        site.backups(media)
+                                .restore(RESTORED, new RestorePoint.Newest(), NONE)
+                                .sequence())
+                .isOne();
+    }
+
+    private static Directory withoutLocks(Directory directory) {
+        return Interception.of(
+                Directory.class,
+                (_, method, arguments) ->
+                        switch (method.getName()) {
+                            case "share", "lock", "create", "rename", "delete" ->
+                                    throw new IOException("Read-only file system");
+                            default -> Interception.call(directory, method, arguments);
+                        });
+    }
+
+    @Test
+    void verify_ofBackupsThatArePrunedMeanwhile_checksTheirSuccessors() {
+        begin();
+        Backup.Verified verified =
+                site.backups.verify(
+                        (_, _) -> {
+                            if (site.numbers().contains(1L)) {
+                                site.create(STORE);
+                                site.backups.prune(1);
+                            }
+                        });
+        assertThat(verified.sound()).containsExactly(2L);
+    }
+}

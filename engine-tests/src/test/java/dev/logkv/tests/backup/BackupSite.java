@@ -1,0 +1,130 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupHome.BACKUPS;
+import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Backup;
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedScheduler;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.corruption.DamagedStore;
+import dev.logkv.tests.corruption.SmallTrees;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
+
+/** Stores that each hold one text, and their repository, on a simulated file system. */
+public final class BackupSite {
+
+    public static final Path STORE = SimulatedStore.PATH;
+    static final Path COPY = Path.of("/copy");
+    static final long MINUTE = 60_000;
+    public static final byte[] KEY = {1};
+
+    public final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+    final VirtualClock clock = new VirtualClock();
+    public final BackupRepository backups = backups(fs);
+
+    BackupRepository backups(FileSystem on) {
+        return new BackupRepository(
+                on, new SimulatedScheduler(1, clock), clock, new SplittableRandom(1), BACKUPS);
+    }
+
+    public LogKV open(Path path) {
+        return SimulatedStore.open(
+                        fs,
+                        path,
+                        SmallTrees.OPTIONS,
+                        BackupHome.SHAPE,
+                        BackupHome.SEED,
+                        clock,
+                        Arena::allocate)
+                .db();
+    }
+
+    /** Writes the text and lets two minutes pass; returns the time between these. */
+    public long put(LogKV store, String text) {
+        store.put(KEY, text.getBytes(StandardCharsets.UTF_8));
+        store.sync();
+        clock.advance(2 * MINUTE);
+        return clock.millis() - MINUTE;
+    }
+
+    public long put(Path path, String text) {
+        try (LogKV store = open(path)) {
+            return put(store, text);
+        }
+    }
+
+    public long create(Path path) {
+        long number = backups.create(path, NONE).number();
+        clock.advance(MINUTE);
+        return number;
+    }
+
+    /** Follows the store, hourly, for as long as a step that is given the round returns true. */
+    void follow(int keep, IntPredicate step) {
+        int[] round = {0};
+        backups.follow(STORE, Duration.ofHours(1), keep, _ -> step.test(round[0]++), NONE);
+    }
+
+    void shiftClock(long millis) {
+        clock.set(clock.millis() + millis);
+    }
+
+    String textAt(long millis) {
+        return text(new RestorePoint.AtTime(millis), BackupRepository.ANY_LINE);
+    }
+
+    public String newestText() {
+        return text(new RestorePoint.Newest(), BackupRepository.ANY_LINE);
+    }
+
+    String textOf(long backup) {
+        return text(new RestorePoint.OfBackup(backup), BackupRepository.ANY_LINE);
+    }
+
+    String text(RestorePoint moment, int line) {
+        backups.restore(RESTORED, moment, line, NONE);
+        try (LogKV store = open(RESTORED)) {
+            return new String(requireNonNull(store.get(KEY)), StandardCharsets.UTF_8);
+        } finally {
+            delete(RESTORED);
+        }
+    }
+
+    List<Long> numbers() {
+        return backups.list().backups().stream().map(Backup.Entry::number).toList();
+    }
+
+    /** Replaces a directory by a copy of another one. */
+    void copy(Path from, Path to) {
+        delete(to);
+        try {
+            DamagedStore.write(fs, to, DamagedStore.filesOf(fs, from));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void delete(Path path) {
+        try {
+            BackupHome.delete(fs, path);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,412 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.tests.backup.BackupHome.BACKUPS;
+import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Backup;
+import dev.logkv.Durability;
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.table.TableFiles;
+import dev.logkv.testkit.Change;
+import dev.logkv.testkit.Faults;
+import dev.logkv.testkit.FileOperation;
+import dev.logkv.testkit.History;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.StoreAction;
+import dev.logkv.tests.corruption.DamagedStore;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Backups of a store, whatever becomes of it and of them. */
+class BackupTest {
+
+    private static final Path COPY = Path.of("/copy");
+
+    private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+    private final BackupHome home = new BackupHome(fs);
+    private int seed;
+
+    private void write(BackupHome store, int count) {
+        store.write(++seed, count);
+    }
+
+    private void flush(BackupHome store) {
+        store.driver.perform(new StoreAction.Flush());
+    }
+
+    /** As somebody does who has deleted too much: goes back, and goes on. */
+    @Test
+    void create_ofARestoredStore_goesOnInAnotherLine_whichIsTheOneThatCounts() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        home.create();
+        write(home, 20);
+        flush(home);
+        write(home, 5);
+        home.create();
+        write(home, 15);
+        long regretted = home.create().sequence();
+        long wanted = home.history.sequence(27);
+        home.driver.close();
+        home.backups().restore(COPY, new RestorePoint.AtSequence(wanted), ProgressListener.NONE);
+
+        BackupHome again = new BackupHome(fs, COPY, home.history.upTo(27), home.clock, 9);
+        long back = home.clock.millis();
+        home.clock.advance(1_000);
+        write(again, 30);
+        flush(again);
+        long last = again.create().sequence();
+
+        Backup.Listing listing = again.backups().list();
+        assertThat(listing.backups()).extracting(Backup.Entry::line).containsExactly(1, 1, 1, 2);
+        assertThat(listing.spans()).extracting(Backup.Span::line).containsExactly(2, 1);
+        assertThat(again.check(new RestorePoint.Newest()).sequence()).isEqualTo(last);
+        assertThat(again.check(new RestorePoint.AtTime(back)).sequence()).isEqualTo(wanted);
+        for (long sequence = 1; sequence <= last; sequence++) {
+            assertThat(again.check(new RestorePoint.AtSequence(sequence)).sequence())
+                    .isEqualTo(sequence);
+        }
+        assertThat(home.check(new RestorePoint.OfBackup(3)).sequence()).isEqualTo(regretted);
+        home.driver.open();
+        again.driver.close();
+        home.close();
+    }
+
+    /** Both have the same id, the same numbers, and files of the same names. */
+    @Test
+    void create_ofAStoreAndItsDivergedCopy_keepsThemApart() throws IOException {
+        write(home, 20);
+        flush(home);
+        write(home, 5);
+        home.create();
+        home.driver.close();
+        DamagedStore.write(fs, COPY, DamagedStore.filesOf(fs, home.path));
+        home.driver.open();
+        BackupHome copy =
+                new BackupHome(
+                        fs, COPY, home.history.upTo(home.history.acknowledged()), home.clock, 9);
+        for (int i = 0; i < 3; i++) {
+            write(home, 7);
+            write(copy, 7);
+            home.adopt();
+            copy.adopt();
+            flush(home);
+            flush(copy);
+            home.adopt();
+            copy.adopt();
+        }
+        for (int number = 1; number < 14; number++) {
+            (number % 2 == 0 ? home : copy).check(new RestorePoint.OfBackup(number));
+        }
+        assertThat(home.backups().verify(ProgressListener.NONE).isSound()).isTrue();
+        copy.driver.close();
+        home.close();
+    }
+
+    /** Of a segment without records, a backup has the header alone. */
+    @Test
+    void create_ofACopy_leavesTheSegmentThatTheOriginalHasJustBegun() throws IOException {
+        write(home, 3);
+        long first = home.create().sequence();
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
+        BackupHome copy =
+                new BackupHome(
+                        fs, COPY, home.history.upTo(home.history.pointOf(first)), home.clock, 9);
+        write(home, 5);
+        flush(home);
+        long last = home.create().sequence();
+        write(copy, 2);
+        flush(copy);
+        write(copy, 1);
+        copy.adopt();
+
+        assertThat(home.check(new RestorePoint.OfBackup(2)).sequence()).isEqualTo(last);
+        copy.check(new RestorePoint.OfBackup(3));
+        copy.driver.close();
+        home.close();
+    }
+
+    /** One bit, in every file there is; and every file missing, or too short. */
+    @Test
+    void damage_inAnyFile_isNamed_andIsNeverRestored() throws IOException {
+        write(home, 30);
+        flush(home);
+        write(home, 5);
+        home.create();
+        write(home, 30);
+        home.driver.perform(new StoreAction.Compact());
+        write(home, 5);
+        long last = home.create().sequence();
+        home.driver.close();
+        SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
+        Set<String> kinds = new HashSet<>();
+        for (String name : files.keySet()) {
+            kinds.add(name.substring(name.indexOf('.')));
+            byte[] content = requireNonNull(files.get(name));
+            byte[] flipped = content.clone();
+            flipped[content.length / 3] ^= 4;
+            check(changed(files, name, flipped), name, last);
+            check(changed(files, name, Arrays.copyOf(content, 50)), name, last);
+            check(changed(files, name, null), name, last);
+        }
+        assertThat(kinds).containsExactlyInAnyOrder(".backup", ".log", ".table", ".values");
+        home.close();
+    }
+
+    private static SortedMap<String, byte[]> changed(
+            SortedMap<String, byte[]> files, String name, byte @Nullable [] content) {
+        SortedMap<String, byte[]> changed = new TreeMap<>(files);
+        if (content == null) {
+            changed.remove(name);
+        } else {
+            changed.put(name, content);
+        }
+        return changed;
+    }
+
+    private void check(SortedMap<String, byte[]> files, String damaged, long last)
+            throws IOException {
+        boolean isGone = !files.containsKey(damaged) && damaged.endsWith(".backup");
+        try (SimulatedFileSystem other = fs.another()) {
+            DamagedStore.write(other, BACKUPS, files);
+            Backup.Verified verified = home.backups(other).verify(ProgressListener.NONE);
+            if (!isGone) {
+                assertThat(verified.problems()).extracting(Backup.Problem::file).contains(damaged);
+            }
+            for (long number = 1; number <= 2; number++) {
+                if (verified.sound().contains(number)) {
+                    home.check(other, new RestorePoint.OfBackup(number));
+                } else {
+                    assertRefused(other, new RestorePoint.OfBackup(number), damaged, isGone);
+                }
+            }
+            if (verified.isSound() && !isGone) {
+                assertThat(home.check(other, new RestorePoint.Newest()).sequence()).isEqualTo(last);
+            }
+            DamagedStore.assertSame(files, DamagedStore.filesOf(other, BACKUPS));
+            other.assertNothingLeaked();
+        }
+    }
+
+    private void assertRefused(
+            SimulatedFileSystem other, RestorePoint moment, String damaged, boolean isGone) {
+        assertThatThrownBy(
+                        () -> home.backups(other).restore(RESTORED, moment, ProgressListener.NONE))
+                .isInstanceOf(
+                        isGone ? IllegalArgumentException.class : LogKVException.Corruption.class)
+                .hasMessageContaining(isGone ? "there is no backup" : damaged);
+        assertThat(other.isDirectory(RESTORED)).isFalse();
+    }
+
+    @Test
+    void create_ofADamagedStore_isRefused_andLeavesTheEarlierBackups() throws IOException {
+        write(home, 20);
+        flush(home);
+        home.create();
+        write(home, 20);
+        flush(home);
+        home.driver.close();
+        SortedMap<String, byte[]> before = DamagedStore.filesOf(fs, BACKUPS);
+        SortedMap<String, byte[]> store = DamagedStore.filesOf(fs, home.path);
+        String table =
+                store.keySet().stream()
+                        .filter(name -> TableFiles.number(name).isPresent())
+                        .toList()
+                        .getLast();
+        requireNonNull(store.get(table))[100] ^= 1;
+        BackupHome.delete(fs, home.path);
+        DamagedStore.write(fs, home.path, store);
+
+        assertThatThrownBy(home::create)
+                .isInstanceOf(LogKVException.Corruption.class)
+                .hasMessageContaining(table);
+        SortedMap<String, byte[]> after = DamagedStore.filesOf(fs, BACKUPS);
+        assertThat(after).containsAllEntriesOf(before);
+        assertThat(after.keySet()).noneMatch(name -> name.endsWith(".tmp"));
+        home.check(new RestorePoint.Newest());
+        fs.assertNothingLeaked();
+    }
+
+    @Test
+    void create_afterAnInterruptedOne_copiesNoTableAgain() {
+        write(home, 60);
+        home.driver.perform(new StoreAction.Compact());
+        fs.faults()
+                .failOnce(
+                        EnumSet.of(FileOperation.RENAME), ".*backup.tmp", 1, Faults.Kind.IO_ERROR);
+        assertThatThrownBy(home::create).isInstanceOf(LogKVException.Io.class);
+        long writes = fs.count(FileOperation.WRITE);
+        Backup.Created made = home.create();
+        assertThat(fs.count(FileOperation.WRITE) - writes).as("the backup's own file").isOne();
+        assertThat(made.sharedBytes()).isGreaterThan(made.newBytes());
+        home.close();
+    }
+
+    @Test
+    void create_fillsTheDevice_leavesOnlyTheEarlierBackups() throws IOException {
+        write(home, 20);
+        long first = home.create().sequence();
+        SortedMap<String, byte[]> before = DamagedStore.filesOf(fs, BACKUPS);
+        write(home, 60);
+        home.driver.perform(new StoreAction.Compact());
+        fs.faults()
+                .failOnce(EnumSet.of(FileOperation.WRITE), ".*backup.tmp", 1, Faults.Kind.NO_SPACE);
+
+        assertThatThrownBy(home::create).isInstanceOf(LogKVException.Io.class);
+
+        assertThat(DamagedStore.filesOf(fs, BACKUPS).keySet()).isEqualTo(before.keySet());
+        assertThat(home.check(new RestorePoint.OfBackup(1)).sequence()).isEqualTo(first);
+        home.close();
+    }
+
+    /** As for somebody who may only read it, or where it is on a read-only medium. */
+    @Test
+    void create_ofAStoreThatCannotBeWrittenTo_isDone_andTheStoreKeepsItsLog() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        write(home, 5);
+        fs.faults()
+                .failOnce(EnumSet.of(FileOperation.CREATE), ".*hold.tmp", 1, Faults.Kind.IO_ERROR);
+        long first = home.create().sequence();
+        write(home, 5);
+        flush(home);
+        write(home, 5);
+        home.create();
+
+        assertThat(home.backups().list().spans()).hasSize(1);
+        assertThat(home.check(new RestorePoint.OfBackup(1)).sequence()).isEqualTo(first);
+        home.close();
+    }
+
+    /** Nobody has told the store to keep its log. */
+    @Test
+    void restore_ofAMomentBetweenTwoBackups_isRefusedWithTheNearestOnes() throws IOException {
+        write(home, 10);
+        long before = home.create().sequence();
+        write(home, 20);
+        flush(home);
+        write(home, 20);
+        flush(home);
+        write(home, 3);
+        home.create();
+        List<Backup.Span> spans = home.backups().list().spans();
+        assertThat(spans).hasSize(2);
+        long after = spans.getFirst().firstSequence();
+        assertThatThrownBy(() -> home.check(new RestorePoint.AtSequence(before + 5)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(
+                        "before it is %s, sequence number %s", spans.get(1).last(), before)
+                .hasMessageContaining(
+                        "after it is %s, sequence number %s", spans.get(0).first(), after);
+        home.check(new RestorePoint.AtSequence(before));
+        home.check(new RestorePoint.AtSequence(after));
+        home.close();
+    }
+
+    @Test
+    void backups_ofAnotherStore_areRefused() {
+        write(home, 3);
+        home.create();
+        BackupHome other = new BackupHome(fs, COPY, new History(), home.clock, 9);
+        assertThatThrownBy(other::create)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("has backups of another store");
+        other.driver.close();
+        home.close();
+    }
+
+    /** The file that every next backup adds to. */
+    @Test
+    void create_afterDamageToTheLogOfTheBackups_mendsIt() throws IOException {
+        write(home, 30);
+        home.create();
+        try (Directory backups = fs.openDirectory(BackupHome.BACKUPS)) {
+            String log =
+                    backups.list().stream()
+                            .filter(name -> name.endsWith(".log"))
+                            .toList()
+                            .getLast();
+            try (StoreFile file = backups.open(log)) {
+                file.write(file.size() / 2, MemorySegment.ofArray(new byte[] {1, 2, 3, 4}));
+            }
+        }
+        assertThat(home.backups().verify(ProgressListener.NONE).sound()).isEmpty();
+        home.create();
+        assertThat(home.backups().verify(ProgressListener.NONE).sound()).containsExactly(1L, 2L);
+        write(home, 5);
+        long last = home.create().sequence();
+        assertThat(home.check(new RestorePoint.Newest()).sequence()).isEqualTo(last);
+        home.close();
+    }
+
+    @Test
+    void restore_ofAMomentInAnotherLine_needsItsNumber() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        write(home, 10);
+        home.create();
+        write(home, 10);
+        long later = home.create().sequence();
+        long early = home.history.sequence(12);
+        home.driver.close();
+        home.backups().restore(COPY, new RestorePoint.AtSequence(early), ProgressListener.NONE);
+        BackupHome again = new BackupHome(fs, COPY, home.history.upTo(12), home.clock, 9);
+        write(again, 2);
+        again.create();
+        home.driver.open();
+
+        RestorePoint wanted = new RestorePoint.AtSequence(later);
+        Path path = BackupHome.RESTORED;
+        assertThatThrownBy(() -> home.backups().restore(path, wanted, 2, ProgressListener.NONE))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("do not have sequence number " + later);
+        assertThatThrownBy(() -> home.backups().restore(path, wanted, 3, ProgressListener.NONE))
+                .hasMessageContaining("there is no line 3");
+        home.backups().restore(path, wanted, 1, ProgressListener.NONE);
+        home.checkRestored(fs, later);
+        BackupHome.delete(fs, path);
+        again.driver.close();
+        home.close();
+    }
+
+    /** The backups of the copy have the line in their history, too. */
+    @Test
+    void restore_ofAMomentInALineThatACopyHasContinued_findsIt() throws IOException {
+        home.backups().keepLog(home.path, 1 << 30);
+        write(home, 10);
+        home.create();
+        write(home, 10);
+        home.driver.perform(StoreAction.write(Change.put("k", "v"), Durability.BUFFERED));
+        long last = home.create().sequence();
+        home.driver.close();
+        home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
+        BackupHome again =
+                new BackupHome(
+                        fs, COPY, home.history.upTo(home.history.pointOf(last)), home.clock, 9);
+        write(again, 2);
+        again.create();
+        home.driver.open();
+
+        long wanted = home.history.sequence(12);
+        Path path = BackupHome.RESTORED;
+        home.backups().restore(path, new RestorePoint.AtSequence(wanted), 1, ProgressListener.NONE);
+        home.checkRestored(fs, wanted);
+        BackupHome.delete(fs, path);
+        again.driver.close();
+        home.close();
+    }
+}

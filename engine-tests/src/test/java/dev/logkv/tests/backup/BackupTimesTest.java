@@ -1,0 +1,187 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupSite.COPY;
+import static dev.logkv.tests.backup.BackupSite.MINUTE;
+import static dev.logkv.tests.backup.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.RestorePoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restore to a time gives the state of that time or refuses, whatever the clocks did. */
+class BackupTimesTest {
+
+    private static final long YEAR = 365 * 24 * 60 * MINUTE;
+
+    private final BackupSite site = new BackupSite();
+
+    @AfterEach
+    void close() {
+        site.fs.assertNothingLeaked();
+    }
+
+    private long begin() {
+        long first = site.put(STORE, "first");
+        site.backups.keepLog(STORE, 1 << 30);
+        site.create(STORE);
+        return first;
+    }
+
+    private void assertRefused(long millis, String reason) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> site.textAt(millis))
+                .withMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, -YEAR, YEAR / 12, -YEAR / 12})
+    void restore_afterAStartWithAWrongClock_hasTheTimesBeforeAndAfterIt(long offset) {
+        long first = begin();
+        site.shiftClock(offset);
+        long during = site.put(STORE, "wrong") - offset;
+        site.create(STORE);
+        site.shiftClock(-offset);
+        long wanted = site.put(STORE, "wanted");
+        site.put(STORE, "regretted");
+        site.create(STORE);
+
+        assertThat(site.textAt(first)).isEqualTo("first");
+        assertThat(site.textAt(wanted)).isEqualTo("wanted");
+        assertRefused(during, "is ambiguous");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5 * MINUTE, -5 * MINUTE, 9 * MINUTE, -9 * MINUTE, YEAR, -YEAR})
+    void restore_afterAJumpInAnOpenStore_neverGivesAnotherState(long offset) {
+        begin();
+        Map<Long, String> states = new TreeMap<>();
+        try (LogKV store = site.open(STORE)) {
+            for (int i = 0; i < 16; i++) {
+                long wrong = i == 7 ? offset : 0;
+                site.shiftClock(wrong);
+                states.put(site.put(store, "v" + i) - wrong, "v" + i);
+                site.shiftClock(-wrong);
+            }
+            store.flush();
+        }
+        site.create(STORE);
+        List<String> refused = new ArrayList<>();
+        states.forEach(
+                (millis, text) -> {
+                    try {
+                        assertThat(site.textAt(millis)).isEqualTo(text);
+                    } catch (IllegalArgumentException e) {
+                        assertThat(e).hasMessageContaining("is ambiguous");
+                        refused.add(text);
+                    }
+                });
+        assertThat(refused).contains("v7").hasSizeLessThan(8);
+    }
+
+    /** Such a log is in order, and only the time of the backup contradicts it. */
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, 60 * MINUTE})
+    void restore_ofALogWhoseTimesStayedAhead_isRefused(long offset) {
+        long first = begin();
+        long now = site.clock.millis();
+        for (int i = 0; i < 3; i++) {
+            site.clock.set(now + offset);
+            site.put(STORE, "v" + i);
+        }
+        site.clock.set(now + 6 * MINUTE);
+        site.create(STORE);
+
+        assertRefused(now + 3 * MINUTE, "is ambiguous");
+        site.shiftClock(2 * YEAR);
+        assertRefused(now + 3 * MINUTE, "is ambiguous");
+        assertThat(site.textAt(first)).isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, 60 * MINUTE})
+    void restore_afterABackupWithItsClockAhead_doesNotClaimLaterTimes(long offset) {
+        begin();
+        site.shiftClock(offset);
+        site.create(STORE);
+        site.shiftClock(-offset);
+        assertRefused(site.put(STORE, "in no backup"), "is ambiguous");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restore_afterTheStoreWasPutBack_usesTheLineOfThatTime(boolean isByRestore) {
+        long first = begin();
+        site.copy(STORE, COPY);
+        long undone = site.put(STORE, "undone");
+        site.create(STORE);
+        long lost = site.put(STORE, "in no backup");
+        if (isByRestore) {
+            site.delete(STORE);
+            site.backups.restore(STORE, new RestorePoint.AtTime(first), NONE);
+        } else {
+            site.copy(COPY, STORE);
+        }
+        long again = site.put(STORE, "again");
+        site.create(STORE);
+
+        assertThat(site.textAt(first)).isEqualTo("first");
+        assertThat(site.textAt(undone)).isEqualTo("undone");
+        assertThat(site.textAt(again)).isEqualTo("again");
+        assertRefused(lost, "do not have");
+        assertThat(site.backups.prune(1).backups()).isEqualTo(2);
+        assertRefused(undone, "did not exist");
+    }
+
+    @Test
+    void restore_ofATimeWithTwoLinesInUse_needsTheLine() {
+        long before = begin();
+        site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
+        site.put(COPY, "copy");
+        site.create(COPY);
+        long both = site.put(STORE, "original");
+        site.create(STORE);
+        site.create(COPY);
+
+        assertRefused(both, "line 1 and line 2");
+        assertThat(site.text(new RestorePoint.AtTime(both), 1)).isEqualTo("original");
+        assertThat(site.text(new RestorePoint.AtTime(both), 2)).isEqualTo("copy");
+        assertThatThrownBy(() -> site.text(new RestorePoint.AtTime(before), 2))
+                .hasMessageContaining("did not exist");
+    }
+
+    @Test
+    void follow_anIdleStore_hasTheTimeOfEachRound() {
+        begin();
+        site.follow(
+                9,
+                round -> {
+                    assertThat(site.textAt(site.clock.millis() - 1)).isEqualTo("first");
+                    site.clock.advance(1_000);
+                    return round < 3;
+                });
+    }
+
+    @Test
+    void follow_afterItsClockWasAhead_keepsItsSchedule() {
+        begin();
+        site.shiftClock(YEAR);
+        site.follow(
+                9,
+                round -> {
+                    site.shiftClock(round == 0 ? -YEAR : 61 * MINUTE);
+                    return round < 2;
+                });
+        assertThat(site.numbers()).containsExactly(1L, 2L, 3L);
+    }
+}

@@ -1,0 +1,83 @@
+package dev.logkv.tests.compat;
+
+import static dev.logkv.build.Utf8.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.testkit.GoldenKind;
+import dev.logkv.testkit.GoldenStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+/** Stores that releases have written hold the same in this build. */
+class GoldenStoreTest {
+
+    @TempDir Path root;
+
+    /** The compressed one is read where the compressor is, in its module. */
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "LZ4")
+    void open_storeOfARelease_holdsEverythingForAllItsLife(GoldenKind kind) throws IOException {
+        List<Path> archives = GoldenStore.archives(kind);
+        assertThat(archives).isNotEmpty();
+        for (Path archive : archives) {
+            Path directory = root.resolve(String.valueOf(archive.getFileName()));
+            GoldenStore.unpack(kind, archive, directory).checkLife();
+        }
+    }
+
+    @Test
+    void check_lostBucket_isNoticed() throws IOException {
+        GoldenStore golden = unpack();
+        try (LogKV store = golden.open()) {
+            store.dropBucket("価格");
+            assertThatThrownBy(() -> golden.check(store)).hasMessageContaining("buckets [");
+        }
+    }
+
+    @Test
+    void check_changedValue_isNoticed() throws IOException {
+        GoldenStore golden = unpack();
+        try (LogKV store = golden.open()) {
+            Bucket bucket = store.bucket("again");
+            byte[] value = bucket.get(bytes("key-107"));
+            assertThat(value).isNotNull();
+            value[value.length - 1]++;
+            bucket.put(bytes("key-107"), value);
+            assertThatThrownBy(() -> golden.check(store))
+                    .hasMessageContaining("bucket 'again', key 'key-107'");
+        }
+    }
+
+    /** The same values, without an end. */
+    @Test
+    void check_lostExpiry_isNoticedWhenTheStoreIsOld() throws IOException {
+        GoldenStore golden = unpack();
+        try (LogKV store = golden.open()) {
+            try (Cursor cursor = store.scan(Range.all())) {
+                while (cursor.next()) {
+                    store.put(cursor.key(), cursor.value());
+                }
+            }
+            golden.check(store);
+            golden.age();
+            assertThatThrownBy(() -> golden.check(store)).hasMessageContaining("bucket ''");
+        }
+    }
+
+    private GoldenStore unpack() throws IOException {
+        GoldenKind kind = GoldenKind.CLOSED;
+        return GoldenStore.unpack(
+                kind, GoldenStore.archives(kind).getFirst(), root.resolve("store"));
+    }
+}

@@ -1,0 +1,31 @@
+package dev.logkv.tests.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.build.ReleasedApi;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Programs written against a release still link, and compile but for patterns of grown records. */
+class ReleasedApiTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"e04c49c", "00719bb2"})
+    void api_sinceARelease_hasNoIncompatibleChange(String release) throws Exception {
+        assertThat(ReleasedApi.breaksSince(release)).isEmpty();
+    }
+
+    @Test
+    void breaks_changedReturnTypeAndNewAbstractMethod_areReported() throws Exception {
+        List<String> released =
+                List.of("dev.logkv.Cursor has byte[] key()", "dev.logkv.Cursor has int next()");
+
+        assertThat(ReleasedApi.breaks(released))
+                .contains(
+                        "removed or changed: dev.logkv.Cursor has int next()",
+                        "added without a default: dev.logkv.Cursor requires boolean next()")
+                .doesNotContain("removed or changed: dev.logkv.Cursor has byte[] key()");
+    }
+}

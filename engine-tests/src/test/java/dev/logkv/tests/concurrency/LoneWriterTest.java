@@ -1,0 +1,92 @@
+package dev.logkv.tests.concurrency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.Stats;
+import dev.logkv.testkit.CrashOptions;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Durable writes of somebody beside whom nobody writes: he brings them to the device himself. */
+class LoneWriterTest {
+
+    private final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, 3));
+    private final SimulatedStore store =
+            SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock());
+    private final LogKV db = store.db();
+
+    /** Each time somebody is woken costs a part of what a fast device takes. */
+    @Test
+    void put_durable_needsNoOtherThread() {
+        put(0, Durability.SYNC);
+        long syncs = db.stats().syncs();
+        long runs = runs();
+        for (int i = 1; i <= 50; i++) {
+            put(i, Durability.SYNC);
+        }
+        assertThat(db.stats().syncs()).isEqualTo(syncs + 50);
+        assertThat(db.stats().unsyncedBytes()).isZero();
+        assertThat(runs() - runs).isLessThan(5);
+        assertSurvives(50);
+    }
+
+    private long runs() {
+        return db.stats().tasks().stream().mapToLong(Stats.TaskStats::runs).sum();
+    }
+
+    @Test
+    void put_durableAfterBufferedOnes_survivesWithThem() {
+        put(0, Durability.SYNC);
+        put(1, Durability.BUFFERED);
+        put(2, Durability.SYNC);
+        assertSurvives(2);
+    }
+
+    /** What says after a second how far the log is durable is not durable itself. */
+    @Test
+    void put_durableAfterAMark_survives() {
+        put(0, Durability.SYNC);
+        long bytes = db.stats().logBytes();
+        store.scheduler().advance(1_001);
+        assertThat(db.stats().logBytes()).isGreaterThan(bytes);
+        put(1, Durability.SYNC);
+        assertSurvives(1);
+    }
+
+    /** Records that begin in one page and end in the next one go another way. */
+    @Test
+    void put_durableOverPages_survives() {
+        for (int i = 0; i < 100; i++) {
+            put(i, Durability.SYNC);
+        }
+        assertThat(db.stats().logBytes()).isGreaterThan(8 << 10);
+        assertSurvives(99);
+    }
+
+    private void put(int key, Durability durability) {
+        db.put(bytes(key), new byte[100], durability);
+    }
+
+    private void assertSurvives(int last) {
+        try (SimulatedFileSystem left = fs.boundary("power").powerLoss().open()) {
+            SimulatedStore again =
+                    SimulatedStore.open(left, Options.defaults(), 1, new VirtualClock());
+            for (int i = 0; i <= last; i++) {
+                assertThat(again.db().get(bytes(i))).as("key %s", i).hasSize(100);
+            }
+            again.db().close();
+        }
+        db.close();
+        fs.assertNothingLeaked();
+    }
+
+    private static byte[] bytes(int key) {
+        return ByteBuffer.allocate(4).putInt(key).array();
+    }
+}

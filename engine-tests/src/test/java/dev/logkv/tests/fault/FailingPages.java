@@ -1,0 +1,278 @@
+package dev.logkv.tests.fault;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Event;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Options;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.tests.support.QuietLog;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a store whose pages cannot be read, in code that is compiled. A file that was cut off under
+ * its mapping gives the same signal as a device that fails; with its end back, the device is well
+ * again. Prints a line for everything that is wrong, and in the end how many reads have failed.
+ */
+final class FailingPages {
+
+    private static final int KEYS = 6_000;
+    private static final int WARM_UP_READS = 30_000;
+    private static final int READS = 1_500;
+    private static final int SCANNED = 40;
+    private static final int PAGE_BYTES = 4 << 10;
+
+    private enum Way {
+        GET,
+        GET_ALL,
+        READ,
+        SNAPSHOT,
+        FORWARDS,
+        BACKWARDS
+    }
+
+    private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.US_ASCII);
+    private final SplittableRandom random;
+    private final Map<Way, Integer> failed = new EnumMap<>(Way.class);
+    private volatile CompletableFuture<Void> taskFailed = new CompletableFuture<>();
+
+    private FailingPages(long seed) {
+        this.random = new SplittableRandom(seed);
+    }
+
+    /**
+     * Makes stores and reads them while their files fail.
+     *
+     * @param args directory, seed, and in how many stores a file fails
+     */
+    public static void main(String[] args) throws IOException {
+        FailingPages pages = new FailingPages(Long.parseLong(args[1]));
+        try (QuietLog _ = new QuietLog()) {
+            for (int store = 0; store < Integer.parseInt(args[2]); store++) {
+                pages.run(Path.of(args[0], "store-" + store), store == 0);
+            }
+        }
+        pages.out.println("failed " + pages.failures());
+    }
+
+    private void run(Path directory, boolean first) throws IOException {
+        Options options =
+                Options.builder()
+                        .segmentBytes(1 << 20)
+                        .tableBytes(1 << 20)
+                        .valueSeparationBytes(2_000)
+                        .eventListener(this::noteEvent)
+                        .build();
+        try (LogKV store = LogKV.open(directory, options)) {
+            for (int key = 0; key < KEYS; key++) {
+                store.put(key(key), value(key));
+                if (key == KEYS / 2) {
+                    store.flush();
+                }
+            }
+        }
+        // Reopened, because pages that are prefaulted after writes would extend a truncated log.
+        try (LogKV store = LogKV.open(directory, options)) {
+            readAll(store, first ? WARM_UP_READS : READS);
+            for (String kind : List.of(".log", ".table", ".values", ".table")) {
+                withoutEnd(directory, kind, () -> readAll(store, READS));
+            }
+            taskFailed = new CompletableFuture<>();
+            CompletableFuture<Void> merged = new CompletableFuture<>();
+            withoutEnd(
+                    directory,
+                    ".table",
+                    () -> {
+                        Thread.ofPlatform()
+                                .start(
+                                        () -> {
+                                            try {
+                                                store.compact();
+                                            } catch (LogKVException e) {
+                                                // as expected
+                                            } finally {
+                                                merged.complete(null);
+                                            }
+                                        });
+                        CompletableFuture.anyOf(merged, taskFailed).join();
+                    });
+            merged.join();
+            store.compact();
+        }
+        if (!LogKV.verify(directory).isSound()) {
+            out.println("WRONG " + LogKV.verify(directory).problems());
+        }
+        Map<Way, Integer> before = new EnumMap<>(failed);
+        try (LogKV store = LogKV.open(directory, options)) {
+            for (int key = 0; key < KEYS; key++) {
+                check("reopened", key, store.get(key(key)));
+            }
+            readAll(store, READS);
+            verifyUnreadable(store, directory);
+        }
+        if (!before.equals(failed)) {
+            out.println("WRONG: reads fail although the device is well");
+        }
+    }
+
+    /** A compaction with nothing to rewrite must fail its caller, and leave the store writable. */
+    private void verifyUnreadable(LogKV store, Path directory) throws IOException {
+        taskFailed = new CompletableFuture<>();
+        withoutEnd(
+                directory,
+                ".table",
+                () -> {
+                    try {
+                        store.compact();
+                        out.println("WRONG: compact verifies an unreadable table");
+                    } catch (LogKVException.Io expected) {
+                        store.put(key(0), value(0));
+                    }
+                });
+        if (taskFailed.isDone() || !store.stats().corruptFiles().isEmpty()) {
+            out.println("WRONG: an unreadable table affects " + store.stats());
+        }
+    }
+
+    private void noteEvent(Event event) {
+        if (event instanceof Event.TaskFailed failure) {
+            if (!(failure.cause() instanceof IOException)) {
+                out.println("WRONG " + failure);
+            }
+            taskFailed.complete(null);
+        }
+    }
+
+    /** Does something while one of the files has no end, from some page on. */
+    private void withoutEnd(Path directory, String kind, Runnable action) throws IOException {
+        List<Path> files;
+        try (Stream<Path> all = Files.list(directory)) {
+            files = new ArrayList<>(all.filter(f -> f.toString().endsWith(kind)).sorted().toList());
+        }
+        if (files.isEmpty()) {
+            return;
+        }
+        Path file = files.get(random.nextInt(files.size()));
+        try (FileChannel channel =
+                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            long size = channel.size();
+            long from = random.nextLong((size - 1) / PAGE_BYTES + 1) * PAGE_BYTES;
+            ByteBuffer end = ByteBuffer.allocate((int) (size - from));
+            while (end.hasRemaining() && channel.read(end, from + end.position()) > 0) {}
+            channel.truncate(from);
+            try {
+                action.run();
+                if (channel.size() != from) {
+                    out.println("WRONG: a write has turned the unreadable pages into zeros");
+                }
+            } finally {
+                end.flip();
+                while (end.hasRemaining()) {
+                    channel.write(end, from + end.position());
+                }
+            }
+        }
+    }
+
+    private void readAll(LogKV store, int reads) {
+        try (Snapshot snapshot = store.snapshot()) {
+            for (int i = 0; i < reads; i++) {
+                int key = random.nextInt(KEYS);
+                for (Way way : Way.values()) {
+                    if (way.compareTo(Way.FORWARDS) < 0 || i % SCANNED == 0) {
+                        read(store, snapshot, way, key);
+                    }
+                }
+            }
+        }
+    }
+
+    private List<Integer> failures() {
+        return Arrays.stream(Way.values()).map(way -> failed.getOrDefault(way, 0)).toList();
+    }
+
+    private void read(LogKV store, Snapshot snapshot, Way way, int key) {
+        try {
+            switch (way) {
+                case GET -> check("get", key, store.get(key(key)));
+                case GET_ALL -> {
+                    int other = (key + KEYS / 2) % KEYS;
+                    List<byte @Nullable []> values = store.getAll(List.of(key(key), key(other)));
+                    check("getAll", key, values.get(0));
+                    check("getAll", other, values.get(1));
+                }
+                case READ -> check("read", key, store.read(key(key), FailingPages::copy));
+                case SNAPSHOT -> check("snapshot", key, snapshot.get(key(key)));
+                case FORWARDS -> scan(store, key, false);
+                case BACKWARDS -> scan(store, key, true);
+            }
+        } catch (LogKVException.Io expected) {
+            failed.merge(way, 1, Integer::sum);
+        } catch (RuntimeException | Error e) {
+            out.println("WRONG " + way + " throws " + e);
+        }
+    }
+
+    private void scan(Bucket store, int key, boolean reversed) {
+        Range range = reversed ? Range.to(key(key)).reversed() : Range.from(key(key));
+        try (Cursor cursor = store.scan(range)) {
+            int expected = reversed ? key - 1 : key;
+            for (int i = 0; i < SCANNED; i++) {
+                boolean there = expected >= 0 && expected < KEYS;
+                if (cursor.next() != there) {
+                    out.println("WRONG: a scan ends at " + expected);
+                }
+                if (!there) {
+                    return;
+                }
+                byte[] found = reversed ? copy(cursor.keySegment()) : cursor.key();
+                if (!Arrays.equals(found, key(expected))) {
+                    out.println("WRONG: a scan has another key than " + expected);
+                }
+                check("scan", expected, reversed ? copy(cursor.valueSegment()) : cursor.value());
+                expected += reversed ? -1 : 1;
+            }
+        }
+    }
+
+    private static byte[] copy(MemorySegment segment) {
+        return segment.toArray(ValueLayout.JAVA_BYTE);
+    }
+
+    private void check(String way, int key, byte @Nullable [] value) {
+        if (!Arrays.equals(value, value(key))) {
+            out.println("WRONG: " + way + " of " + key + (value == null ? " is absent" : ""));
+        }
+    }
+
+    private static byte[] key(int key) {
+        return ByteBuffer.allocate(12).putInt(0x6b657900).putLong(key).array();
+    }
+
+    /** Of each length: in a few bytes, over pages, and long enough to be in a segment of values. */
+    private static byte[] value(int key) {
+        byte[] value = new byte[key % 50 == 0 ? 9_000 : key % 7 * 40 + 8];
+        new SplittableRandom(key).nextBytes(value);
+        return value;
+    }
+}

@@ -1,0 +1,57 @@
+package dev.logkv.tests.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.build.ChildJvm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A device that cannot read some pages, under code of each compiler. See {@link FailingPages}. */
+class FailingPagesTest {
+
+    private static final long SEED = Long.getLong("logkv.pages.seed", 1);
+    private static final int STORES = Integer.getInteger("logkv.pages.stores", 1);
+
+    /** So that everything is compiled soon, and before it is needed. */
+    private static final List<String> COMPILED =
+            List.of(
+                    "-Xbatch",
+                    "-XX:Tier3InvocationThreshold=100",
+                    "-XX:Tier3MinInvocationThreshold=50",
+                    "-XX:Tier3CompileThreshold=200",
+                    "-XX:Tier4InvocationThreshold=1000",
+                    "-XX:Tier4MinInvocationThreshold=200",
+                    "-XX:Tier4CompileThreshold=2000",
+                    "-XX:-CreateCoredumpOnCrash");
+
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4"})
+    void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler) throws IOException {
+        List<String> options = new ArrayList<>(COMPILED);
+        options.add(compiler);
+        options.add("-XX:ErrorFile=" + directory.resolve("crash.log"));
+        try (ChildJvm child =
+                ChildJvm.start(
+                        FailingPages.class,
+                        options,
+                        directory.toString(),
+                        String.valueOf(SEED),
+                        String.valueOf(STORES))) {
+            List<String> lines = child.limited(child::lines);
+
+            assertThat(child.exitCode()).as("%s", lines).isZero();
+            assertThat(lines)
+                    .singleElement()
+                    .asString()
+                    .matches("failed \\[[1-9].*")
+                    .doesNotContain(" 0");
+        }
+    }
+}

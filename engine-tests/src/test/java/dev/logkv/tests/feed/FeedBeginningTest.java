@@ -1,0 +1,169 @@
+package dev.logkv.tests.feed;
+
+import static dev.logkv.tests.feed.FeedWords.words;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.ChangeFeed;
+import dev.logkv.FeedLost;
+import dev.logkv.FeedStart;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Options;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.store.Environment;
+import dev.logkv.engine.store.StoreOpener;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedScheduler;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.support.Interception;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What happens to a store while a feed of it begins, or reads. */
+class FeedBeginningTest {
+
+    private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+
+    /** What somebody does when the store is opened for a feed, once. */
+    private Runnable meanwhile = () -> {};
+
+    /** The file that cannot be opened. */
+    private String refused = "";
+
+    private final LogKV db = open();
+
+    @AfterEach
+    void close() {
+        db.close();
+        fs.assertNothingLeaked();
+    }
+
+    private LogKV open() {
+        VirtualClock clock = new VirtualClock();
+        Environment environment =
+                new Environment(
+                        watched(),
+                        new SimulatedScheduler(1, clock),
+                        clock,
+                        new SplittableRandom(1),
+                        Arena::allocate);
+        Options options =
+                Options.builder().segmentBytes(Options.SEGMENT_BYTES_MIN).freeSpaceFloor(0).build();
+        return StoreOpener.open(environment, SimulatedStore.PATH, options);
+    }
+
+    private FileSystem watched() {
+        return Interception.of(
+                FileSystem.class,
+                (_, method, arguments) -> {
+                    if (!method.getName().equals("openDirectoryForReading")) {
+                        return Interception.call(fs, method, arguments);
+                    }
+                    Runnable now = meanwhile;
+                    meanwhile = () -> {};
+                    now.run();
+                    return watched((Directory) Interception.call(fs, method, arguments));
+                });
+    }
+
+    private Directory watched(Directory directory) {
+        return Interception.of(
+                Directory.class,
+                (_, method, arguments) -> {
+                    if (method.getName().startsWith("open") && arguments[0].equals(refused)) {
+                        throw new IOException("too many open files");
+                    }
+                    return Interception.call(directory, method, arguments);
+                });
+    }
+
+    @Test
+    void bucketThatIsMadeWhileAFeedBegins_isInIt() {
+        meanwhile = () -> db.bucket("late");
+        try (ChangeFeed feed = db.changes(FeedStart.now())) {
+            put("late", "a");
+            assertThat(words(feed)).containsExactly("put late a=1");
+        }
+        meanwhile = () -> db.bucket("later");
+        try (ChangeFeed feed = db.changes("copy", FeedStart.now())) {
+            put("later", "b");
+            assertThat(words(feed)).containsExactly("put later b=1");
+        }
+    }
+
+    @Test
+    void batchesBeforeAFileThatCannotBeRead_areNotLost() {
+        try (ChangeFeed feed = db.changes(FeedStart.now())) {
+            put("", "a");
+            put("", "b");
+            db.flush(); // and the log goes on in the next segment
+            put("", "c");
+            refused = "000000000002.log";
+
+            assertThat(words(feed.next())).isEqualTo("put  a=1");
+            assertThat(words(feed.next())).isEqualTo("put  b=1");
+            assertThatThrownBy(feed::next)
+                    .isInstanceOf(LogKVException.Io.class)
+                    .hasMessageContaining("too many open files");
+            refused = "";
+            assertThat(words(feed)).containsExactly("put  c=1");
+        }
+    }
+
+    @Test
+    void keep_staysForLaterFeedsOfTheName_alsoIfNothingWasAcknowledged() {
+        try (ChangeFeed feed = db.changes("copy", FeedStart.snapshot())) {
+            feed.keep(0, Duration.ofDays(1));
+        }
+        try (ChangeFeed feed = db.changes("copy", FeedStart.snapshot())) {
+            assertThat(feed.snapshot()).isNotNull();
+        }
+        for (int i = 0; i < 10; i++) {
+            put("", "k" + i);
+            db.flush();
+        }
+
+        assertThat(db.feeds().getFirst().isLost()).isTrue();
+        assertThatThrownBy(() -> db.changes("copy", FeedStart.oldest()).next())
+                .isInstanceOf(FeedLost.class);
+    }
+
+    /** Whoever tries again and again must not fill the directory. */
+    @Test
+    void feedThatCannotBegin_leavesNothing() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            assertThatThrownBy(() -> db.changes(FeedStart.after(1_000)))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+
+        try (Directory directory = fs.openDirectory(SimulatedStore.PATH)) {
+            assertThat(directory.list()).noneMatch(name -> name.endsWith(".hold"));
+        }
+    }
+
+    /** The one who follows it may end later than it. */
+    @Test
+    void acknowledge_afterTheFeedWasDropped_doesNotBringItBack() {
+        try (ChangeFeed feed = db.changes("copy", FeedStart.now())) {
+            put("", "a");
+            assertThat(words(feed)).containsExactly("put  a=1");
+            db.dropFeed("copy");
+            feed.acknowledge();
+        }
+
+        assertThat(db.feeds()).isEmpty();
+    }
+
+    private void put(String bucket, String key) {
+        db.bucket(bucket).put(key.getBytes(UTF_8), new byte[] {'1'});
+        db.sync();
+    }
+}

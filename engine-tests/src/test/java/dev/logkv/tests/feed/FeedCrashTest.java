@@ -1,0 +1,92 @@
+package dev.logkv.tests.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.ChangeFeed;
+import dev.logkv.Durability;
+import dev.logkv.FeedStart;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.testkit.CrashImage;
+import dev.logkv.testkit.CrashOptions;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+/** Wherever a crash comes while a feed is made or acknowledged, it goes on without a gap. */
+class FeedCrashTest {
+
+    private static final int IMAGES_MAX = 20;
+
+    private static final Options OPTIONS =
+            Options.builder()
+                    .durability(Durability.SYNC)
+                    .segmentBytes(64 << 10)
+                    .freeSpaceFloor(0)
+                    .build();
+
+    private final VirtualClock clock = new VirtualClock();
+    private final SimulatedFileSystem fs =
+            SimulatedFileSystem.crashable(CrashOptions.of(1, IMAGES_MAX));
+    private final List<String> written = new ArrayList<>();
+    private int images;
+
+    private void put(LogKV db) {
+        String value = "v" + written.size();
+        written.add("put  k=" + value);
+        db.put(new byte[] {'k'}, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The feed begins after so many batches, or a later one if it was not made yet. */
+    private void check(CrashImage image, int acknowledged) {
+        images++;
+        try (SimulatedFileSystem left = image.open();
+                LogKV db = SimulatedStore.open(left, OPTIONS, 2, clock).db()) {
+            boolean isKnown = !db.feeds().isEmpty();
+            try (ChangeFeed feed = db.changes("f", FeedStart.oldest())) {
+                List<String> rest = FeedWords.words(feed);
+                assertThat(written).as(image.name()).endsWith(rest.toArray(String[]::new));
+                assertThat(rest)
+                        .as("%s, %s", image.name(), isKnown)
+                        .hasSizeGreaterThanOrEqualTo(written.size() - acknowledged - 1);
+            }
+        }
+    }
+
+    @Test
+    void crashAnywhere_leavesAFeedThatMissesNothing() {
+        LogKV db = SimulatedStore.open(fs, OPTIONS, 1, clock).db();
+        put(db);
+        int[] acknowledged = {0};
+        fs.onBoundary(
+                boundary ->
+                        boundary.images(0)
+                                .limit(IMAGES_MAX)
+                                .forEach(image -> check(image, acknowledged[0])));
+        try (ChangeFeed feed = db.changes("f", FeedStart.oldest())) {
+            for (int i = 0; i < 4; i++) {
+                assertThat(FeedWords.words(feed)).hasSize(1);
+                feed.acknowledge();
+                acknowledged[0]++;
+                fs.onBoundary(null);
+                put(db);
+                db.flush();
+                fs.onBoundary(
+                        boundary ->
+                                boundary.images(0)
+                                        .limit(IMAGES_MAX)
+                                        .forEach(image -> check(image, acknowledged[0])));
+            }
+        }
+        fs.onBoundary(null);
+        System.out.printf(Locale.ROOT, "crash images of feeds: %d\n", images);
+        assertThat(images).isGreaterThan(20);
+        db.close();
+        fs.close();
+    }
+}

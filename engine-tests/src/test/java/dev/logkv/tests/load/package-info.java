@@ -1,0 +1,2 @@
+/** Bulk loads, also under crashes and I/O errors. */
+package dev.logkv.tests.load;

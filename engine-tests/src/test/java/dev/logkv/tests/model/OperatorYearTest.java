@@ -1,0 +1,40 @@
+package dev.logkv.tests.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.tests.support.QuietLog;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@link OperatorYear} for consecutive seeds. */
+class OperatorYearTest {
+
+    private static final long FIRST_SEED = Long.getLong("logkv.year.seed", 1);
+    private static final int SEEDS = Integer.getInteger("logkv.year.seeds", 1);
+
+    @Test
+    void year_anyMixOfIncidents_givesTheModelsAnswerOrADocumentedError() {
+        Map<String, Integer> outcomes = new TreeMap<>();
+        try (QuietLog _ = new QuietLog()) {
+            for (int i = 0; i < SEEDS; i++) {
+                OperatorYear.run(FIRST_SEED + i)
+                        .forEach((outcome, count) -> outcomes.merge(outcome, count, Integer::sum));
+            }
+        }
+        System.out.println("operator years: " + SEEDS + " " + outcomes);
+        assertThat(outcomes)
+                .containsKeys(
+                        "time restored",
+                        "idle time restored",
+                        "production restored",
+                        "production repaired",
+                        "corrupt read refused",
+                        "READER caught up",
+                        "NAME caught up",
+                        "POSITION caught up");
+        // The model accepts a refusal of any one time, but not of nearly all.
+        assertThat(outcomes.getOrDefault("time refused", 0))
+                .isLessThan(5 * outcomes.get("time restored"));
+    }
+}

@@ -1,0 +1,134 @@
+package dev.logkv.tests.platform;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.build.ChildJvm;
+import dev.logkv.tests.platform.standin.StandIn;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/**
+ * Runs tests that use the real disk again, in a JVM whose file system has the rules of Windows or
+ * macOS. {@code -Dlogkv.systems.tests} is {@code all}, or a regular expression for {@code
+ * Class#method}.
+ */
+class OtherSystemsTest {
+
+    private static final String QUICK =
+            "(OpenStoreOperationsTest|DiskFileSystemContractTest|ChangeFeedTest#bulkLoad"
+                    + "|StoreLockTest#sync).*";
+
+    /** Tests that need Linux itself, or a rule that the system lacks. */
+    private static List<String> inapplicable(StandIn system) {
+        // They mount file systems, change users, read /proc, or instrument the JVM.
+        List<String> tests =
+                new ArrayList<>(
+                        List.of(
+                                "FailingPagesTest",
+                                "PowerLossTest",
+                                "StoreOddPlacesTest",
+                                "StoreOwnerTest",
+                                "CallKillTest",
+                                "StoreLincheckTest"));
+        if (system == StandIn.WINDOWS) {
+            // They replace, delete or move what is open.
+            tests.addAll(
+                    List.of(
+                            "DiskFileSystemContractTest#rename_ontoAnother",
+                            "ReadOnlyStoreTest#checkpoint_ofAnotherStore",
+                            "ReadOnlyStoreTest#refresh_ofACopy",
+                            "ReplacedFilesTest",
+                            "StoreCloseTest#close_valueIsWrittenInPlace",
+                            "StoreListenerTest#close_inAShutdownHook",
+                            "StoreMovedTest"));
+            // They need link counts.
+            tests.addAll(
+                    List.of(
+                            "LinkedBusyStoreTest",
+                            "LinkedStoreTest",
+                            "ReadOnlyStoreTest#checkpoint_besideAWriter"));
+        }
+        return tests;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void realDiskTests_onStandIn_pass(StandIn system) throws IOException {
+        String selection = System.getProperty("logkv.systems.tests", QUICK);
+        List<String> options = new ArrayList<>(system.jvmOptions());
+        options.addAll(List.of("-Xmx1g", "-Dlogkv.root=" + System.getProperty("logkv.root")));
+        try (ChildJvm child =
+                ChildJvm.start(Runner.class, options, selection.equals("all") ? ".*" : selection)) {
+            List<String> report = child.lines();
+            assertThat(child.exitCode()).as(String.join("\n", report)).isZero();
+            System.out.println(system + ": " + report.getLast());
+        }
+    }
+
+    /**
+     * Runs the selected tests of the classes in {@code dev.logkv.tests} that have a {@link
+     * TempDir}.
+     */
+    static final class Runner {
+        public static void main(String[] arguments) {
+            Pattern selection = Pattern.compile(arguments[0]);
+            PostDiscoveryFilter filter =
+                    test ->
+                            FilterResult.includedIf(
+                                    test.getSource().orElse(null) instanceof MethodSource method
+                                            && isSelected(method, selection));
+            var classes =
+                    ReflectionSupport.streamAllClassesInPackage(
+                                    "dev.logkv.tests",
+                                    Runner::usesDisk,
+                                    name -> name.endsWith("Test"))
+                            .map(DiscoverySelectors::selectClass)
+                            .toList();
+            var listener = new SummaryGeneratingListener();
+            LauncherFactory.create()
+                    .execute(
+                            LauncherDiscoveryRequestBuilder.request()
+                                    .selectors(classes)
+                                    .filters(filter)
+                                    .build(),
+                            listener);
+            var summary = listener.getSummary();
+            summary.printFailuresTo(new PrintWriter(System.out, true, UTF_8), 12);
+            System.out.println(summary.getTestsSucceededCount() + " tests passed");
+            System.exit(
+                    summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0
+                            ? 0
+                            : 1);
+        }
+
+        private static boolean usesDisk(Class<?> test) {
+            return !AnnotationSupport.findAnnotatedFields(test, TempDir.class).isEmpty()
+                    || Stream.of(test.getDeclaredMethods())
+                            .flatMap(method -> Stream.of(method.getParameters()))
+                            .anyMatch(parameter -> parameter.isAnnotationPresent(TempDir.class));
+        }
+
+        private static boolean isSelected(MethodSource method, Pattern selection) {
+            String name = method.getJavaClass().getSimpleName() + "#" + method.getMethodName();
+            return selection.matcher(name).matches()
+                    && inapplicable(StandIn.current()).stream().noneMatch(name::startsWith);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.logkv.tests.platform;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Options;
+import dev.logkv.build.ChildJvm;
+import dev.logkv.tests.support.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One directory, opened twice: by two processes, and twice by this one. */
+class StoreLockTest {
+
+    private static final byte[] KEY = {1};
+    private static final byte[] VALUE = {2};
+
+    @TempDir Path directory;
+
+    @Test
+    void open_heldByAnotherProcess_saysByWhom() throws IOException {
+        try (ChildJvm holder = startHolder()) {
+            assertThat(holder.line()).isEqualTo(LockHolder.OPEN);
+            assertThatThrownBy(() -> LogKV.open(directory))
+                    .isInstanceOf(LogKVException.Locked.class)
+                    .hasMessageContaining("the store in " + directory + " is already open: ")
+                    .hasMessageContaining("process " + holder.pid() + " ");
+            holder.endInput();
+            assertThat(holder.exitCode()).isZero();
+        }
+        try (LogKV store = LogKV.open(directory)) {
+            assertThat(store.get(KEY)).isEqualTo(VALUE);
+        }
+    }
+
+    @Test
+    void open_afterKillOfTheHolder_succeeds() throws IOException {
+        try (ChildJvm holder = startHolder()) {
+            assertThat(holder.line()).isEqualTo(LockHolder.OPEN);
+            holder.kill();
+        }
+        try (LogKV store = LogKV.open(directory)) {
+            assertThat(store.get(KEY)).isEqualTo(VALUE);
+        }
+    }
+
+    @Test
+    void open_twiceInOneProcess_isRefusedAndLeavesTheLockAlone() throws IOException {
+        Path link = Files.createSymbolicLink(directory.resolve("link"), directory);
+        try (LogKV store = LogKV.open(directory)) {
+            for (Path path : List.of(directory, link, directory.resolve("link/./link/."))) {
+                assertThatThrownBy(() -> LogKV.open(path))
+                        .isInstanceOf(LogKVException.Locked.class)
+                        .hasMessageEndingWith("is already open: by this process");
+            }
+            // To try must not have dropped the lock against other processes, as POSIX would.
+            try (ChildJvm other = startHolder()) {
+                assertThat(other.line()).contains("process " + ProcessHandle.current().pid() + " ");
+            }
+            store.put(KEY, VALUE);
+        }
+        try (LogKV store = LogKV.open(link)) {
+            assertThat(store.get(KEY)).isEqualTo(VALUE);
+        }
+    }
+
+    /** Whoever deletes it lets others in. */
+    @Test
+    void putSynced_lockFileWasDeleted_isNotAcknowledgedAndTheStoreIsReadOnly() throws IOException {
+        Options synced = Options.builder().durability(Durability.SYNC).build();
+        try (QuietLog _ = new QuietLog();
+                LogKV store = LogKV.open(directory, synced)) {
+            store.put(KEY, VALUE);
+            Files.delete(directory.resolve("LOCK"));
+            try (ChildJvm other = startHolder()) {
+                assertThat(other.line()).isEqualTo(LockHolder.OPEN);
+                String name = "it was opened by process " + other.pid() + " ";
+
+                assertThatThrownBy(() -> store.put(new byte[] {3}, VALUE))
+                        .isInstanceOf(LogKVException.Io.class)
+                        .hasStackTraceContaining(name);
+
+                assertThatThrownBy(() -> store.put(KEY, VALUE))
+                        .isInstanceOf(LogKVException.ReadOnly.class)
+                        .hasMessageContaining(name);
+                assertThat(store.stats().readOnlyReason())
+                        .hasValueSatisfying(reason -> assertThat(reason).contains(name));
+                assertThat(store.get(KEY)).isEqualTo(VALUE);
+                other.endInput();
+                assertThat(other.exitCode()).isZero();
+            }
+        }
+        try (LogKV store = LogKV.open(directory)) {
+            assertThat(store.get(KEY)).isEqualTo(VALUE);
+            assertThat(store.get(new byte[] {3})).isNull();
+        }
+    }
+
+    @Test
+    void sync_lockFileWasDeleted_fails() throws IOException {
+        Options onlyByHand = Options.builder().syncInterval(Duration.ZERO).build();
+        try (QuietLog _ = new QuietLog();
+                LogKV store = LogKV.open(directory, onlyByHand)) {
+            Files.delete(directory.resolve("LOCK"));
+            store.put(KEY, VALUE);
+            assertThatThrownBy(store::sync)
+                    .hasStackTraceContaining("its LOCK file was deleted or replaced");
+            assertThatThrownBy(() -> store.put(KEY, VALUE))
+                    .isInstanceOf(LogKVException.ReadOnly.class);
+        }
+    }
+
+    private ChildJvm startHolder() throws IOException {
+        return ChildJvm.start(LockHolder.class, List.of(), directory.toString());
+    }
+}

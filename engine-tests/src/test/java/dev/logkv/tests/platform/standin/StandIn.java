@@ -1,0 +1,52 @@
+package dev.logkv.tests.platform.standin;
+
+import java.io.IOException;
+import java.util.List;
+
+/** An operating system whose file rules a JVM on Linux imitates, see {@link StandInProvider}. */
+public enum StandIn {
+    WINDOWS("Windows 11", "There is not enough space on the disk"),
+    MACOS("Mac OS X", "No space left on device");
+
+    private static final String PROPERTY = "logkv.standIn";
+
+    private static volatile boolean isDiskFull;
+
+    private final String osName;
+    private final String diskFullMessage;
+
+    StandIn(String osName, String diskFullMessage) {
+        this.osName = osName;
+        this.diskFullMessage = diskFullMessage;
+    }
+
+    /** Returns the system that this JVM imitates, or null. */
+    public static StandIn current() {
+        String name = System.getProperty(PROPERTY);
+        return name == null ? null : valueOf(name);
+    }
+
+    /** Returns the options of a JVM that imitates this system. */
+    public List<String> jvmOptions() {
+        return List.of(
+                "-D" + PROPERTY + "=" + name(),
+                "-Dos.name=" + osName,
+                "-Djava.nio.file.spi.DefaultFileSystemProvider=" + StandInProvider.class.getName());
+    }
+
+    /** Runs an action during which no file can grow. */
+    public static void withFullDisk(Runnable action) {
+        isDiskFull = true;
+        try {
+            action.run();
+        } finally {
+            isDiskFull = false;
+        }
+    }
+
+    static void checkSpace() throws IOException {
+        if (isDiskFull) {
+            throw new IOException(current().diskFullMessage);
+        }
+    }
+}

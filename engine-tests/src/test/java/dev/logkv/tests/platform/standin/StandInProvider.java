@@ -1,0 +1,258 @@
+package dev.logkv.tests.platform.standin;
+
+import static dev.logkv.tests.platform.standin.StandInPath.unwrap;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.CopyOption;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.FileSystem;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileAttributeView;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.spi.FileSystemProvider;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * The default file system of a JVM that imitates a {@link StandIn}. Neither system has {@code
+ * /proc}. Windows also has these rules:
+ *
+ * <ul>
+ *   <li>There are no file keys and no POSIX attributes.
+ *   <li>A directory cannot be opened, and so not synced.
+ *   <li>A mapped file cannot be deleted, and an open or mapped one cannot be replaced.
+ *   <li>A directory that contains such a file cannot be renamed.
+ * </ul>
+ *
+ * <p>Only this JVM's channels count. Locks, path syntax and durability remain those of Linux.
+ */
+public final class StandInProvider extends FileSystemProvider {
+
+    final boolean isWindows = StandIn.current() == StandIn.WINDOWS;
+
+    private final FileSystemProvider real;
+    private final StandInFileSystem fileSystem;
+
+    private record Keyless(
+            FileTime lastModifiedTime,
+            FileTime lastAccessTime,
+            FileTime creationTime,
+            boolean isRegularFile,
+            boolean isDirectory,
+            boolean isSymbolicLink,
+            boolean isOther,
+            long size)
+            implements BasicFileAttributes {
+
+        @Override
+        public Object fileKey() {
+            return null;
+        }
+    }
+
+    /** Called by the JVM with its built-in provider. */
+    public StandInProvider(FileSystemProvider real) {
+        this.real = real;
+        this.fileSystem = new StandInFileSystem(this, real.getFileSystem(URI.create("file:///")));
+    }
+
+    @Override
+    public synchronized FileChannel newFileChannel(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
+            throws IOException {
+        refuseIf(Files.isDirectory(path), path);
+        checkSupported(attributes.length == 0);
+        return new StandInChannel(
+                real.newFileChannel(unwrap(path), options, attributes), keyOf(path));
+    }
+
+    @Override
+    public SeekableByteChannel newByteChannel(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
+            throws IOException {
+        return newFileChannel(path, options, attributes);
+    }
+
+    @Override
+    public synchronized void delete(Path path) throws IOException {
+        refuseIf(StandInChannel.isMapped(keyOf(path)), path);
+        real.delete(unwrap(path));
+    }
+
+    @Override
+    public synchronized void move(Path from, Path to, CopyOption... options) throws IOException {
+        refuseIf(Files.isDirectory(to) || StandInChannel.isOpenOrMapped(keyOf(to)), to);
+        if (isWindows && Files.isDirectory(from)) {
+            try (Stream<Path> inside = Files.walk(from)) {
+                for (Path file : inside.toList()) {
+                    refuseIf(StandInChannel.isOpenOrMapped(keyOf(file)), from);
+                }
+            }
+        }
+        real.move(unwrap(from), unwrap(to), options);
+    }
+
+    @Override
+    public void createDirectory(Path path, FileAttribute<?>... attributes) throws IOException {
+        checkSupported(attributes.length == 0);
+        real.createDirectory(unwrap(path), attributes);
+    }
+
+    @Override
+    public <A extends BasicFileAttributes> A readAttributes(
+            Path path, Class<A> type, LinkOption... options) throws IOException {
+        checkSupported(type == BasicFileAttributes.class);
+        A file = real.readAttributes(unwrap(path), type, options);
+        if (!isWindows) {
+            return file;
+        }
+        return type.cast(
+                new Keyless(
+                        file.lastModifiedTime(),
+                        file.lastAccessTime(),
+                        file.creationTime(),
+                        file.isRegularFile(),
+                        file.isDirectory(),
+                        file.isSymbolicLink(),
+                        file.isOther(),
+                        file.size()));
+    }
+
+    @Override
+    public Map<String, Object> readAttributes(Path path, String names, LinkOption... options)
+            throws IOException {
+        checkSupported(!names.contains(":"));
+        return real.readAttributes(unwrap(path), names, options);
+    }
+
+    @Override
+    public void setAttribute(Path path, String name, Object value, LinkOption... options)
+            throws IOException {
+        checkSupported(!name.contains(":"));
+        real.setAttribute(unwrap(path), name, value, options);
+    }
+
+    @Override
+    public <V extends FileAttributeView> V getFileAttributeView(
+            Path path, Class<V> type, LinkOption... options) {
+        return isWindows && type != BasicFileAttributeView.class
+                ? null
+                : real.getFileAttributeView(unwrap(path), type, options);
+    }
+
+    private void refuseIf(boolean breaksRule, Path path) throws AccessDeniedException {
+        if (isWindows && breaksRule) {
+            throw new AccessDeniedException(path.toString());
+        }
+    }
+
+    private void checkSupported(boolean isBasic) {
+        if (isWindows && !isBasic) {
+            throw new UnsupportedOperationException("Windows has no POSIX attributes");
+        }
+    }
+
+    private Object keyOf(Path path) throws IOException {
+        BasicFileAttributes file =
+                real.readAttributesIfExists(
+                        unwrap(path), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        return file == null ? new Object() : file.fileKey();
+    }
+
+    @Override
+    public DirectoryStream<Path> newDirectoryStream(
+            Path path, DirectoryStream.Filter<? super Path> filter) throws IOException {
+        DirectoryStream<Path> entries =
+                real.newDirectoryStream(
+                        unwrap(path), entry -> filter.accept(fileSystem.wrap(entry)));
+        return new DirectoryStream<>() {
+            @Override
+            public Iterator<Path> iterator() {
+                return StreamSupport.stream(entries.spliterator(), false)
+                        .map(fileSystem::wrap)
+                        .iterator();
+            }
+
+            @Override
+            public void close() throws IOException {
+                entries.close();
+            }
+        };
+    }
+
+    @Override
+    public FileSystem getFileSystem(URI uri) {
+        return fileSystem;
+    }
+
+    @Override
+    public String getScheme() {
+        return real.getScheme();
+    }
+
+    @Override
+    public FileSystem newFileSystem(URI uri, Map<String, ?> settings) throws IOException {
+        return real.newFileSystem(uri, settings);
+    }
+
+    @Override
+    public Path getPath(URI uri) {
+        return fileSystem.wrap(real.getPath(uri));
+    }
+
+    @Override
+    public void createLink(Path link, Path target) throws IOException {
+        real.createLink(unwrap(link), unwrap(target));
+    }
+
+    @Override
+    public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes)
+            throws IOException {
+        real.createSymbolicLink(unwrap(link), unwrap(target), attributes);
+    }
+
+    @Override
+    public Path readSymbolicLink(Path link) throws IOException {
+        return fileSystem.wrap(real.readSymbolicLink(unwrap(link)));
+    }
+
+    @Override
+    public void copy(Path from, Path to, CopyOption... options) throws IOException {
+        real.copy(unwrap(from), unwrap(to), options);
+    }
+
+    @Override
+    public boolean isSameFile(Path one, Path other) throws IOException {
+        return real.isSameFile(unwrap(one), unwrap(other));
+    }
+
+    @Override
+    public boolean isHidden(Path path) throws IOException {
+        return real.isHidden(unwrap(path));
+    }
+
+    @Override
+    public FileStore getFileStore(Path path) throws IOException {
+        return real.getFileStore(unwrap(path));
+    }
+
+    @Override
+    public void checkAccess(Path path, AccessMode... modes) throws IOException {
+        real.checkAccess(unwrap(path), modes);
+    }
+}

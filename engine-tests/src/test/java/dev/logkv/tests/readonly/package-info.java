@@ -1,0 +1,2 @@
+/** Read-only stores that follow a writer in the same process or another. */
+package dev.logkv.tests.readonly;

@@ -1,0 +1,170 @@
+package dev.logkv.tests.seeded;
+
+import dev.logkv.engine.log.retention.HoldCrashTest;
+import dev.logkv.engine.log.tailing.BatchReaderModelTest;
+import dev.logkv.engine.store.StoreAccess;
+import dev.logkv.testkit.CrashRun;
+import dev.logkv.testkit.CrashWorkload;
+import dev.logkv.testkit.CrashWorkloads;
+import dev.logkv.testkit.DeleteHeavyOperations;
+import dev.logkv.testkit.ForceReach;
+import dev.logkv.testkit.ModelOptions;
+import dev.logkv.testkit.ModelRun;
+import dev.logkv.testkit.RandomOperations;
+import dev.logkv.testkit.SimulatedHome;
+import dev.logkv.testkit.StoreAction;
+import dev.logkv.tests.backup.BackupCrashTest;
+import dev.logkv.tests.corruption.DamageTest;
+import dev.logkv.tests.corruption.TreeDamageTest;
+import dev.logkv.tests.fault.FaultSweep;
+import dev.logkv.tests.fault.HeapFaults;
+import dev.logkv.tests.fault.MemoryFaultRun;
+import dev.logkv.tests.model.OperatorYear;
+import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.transaction.DeleteHeavyTransactions;
+import dev.logkv.tests.transaction.TransactionHistory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The suites in small, by their names: {@code crash} or {@code faults} with the name of a workload,
+ * {@code elsewhere} for crashes of a system whose forces leave mappings alone, {@code damage of the
+ * log}, {@code of tables}, {@code of values} or {@code of the manifest}, {@code model}, {@code
+ * transactions}, either of these two after {@code delete-heavy}, {@code holds}, {@code readers} of
+ * the log, {@code backups made}, {@code deleted} or {@code restored}, {@code year} with a seed, and
+ * {@code heap} where the engine has {@link HeapFaults}. What a suite finds it throws. Made by name,
+ * in a class loader of its own: see {@link PatchedEngine}.
+ */
+final class SmallSuite implements Consumer<String> {
+
+    private static final long SEED = 1;
+
+    /** A stream with large values. */
+    private static final long MODEL_SEED = 3;
+
+    private static final int MODEL_OPERATIONS = 2_000;
+    private static final int TRANSACTIONS = 1_000;
+    private static final int DELETE_HEAVY_SEEDS = 9;
+    private static final int HEAP_STRIDE = Integer.getInteger("logkv.heap.stride", 29);
+
+    @Override
+    public void accept(String suite) {
+        String[] words = suite.split(" ", 2);
+        String rest = words[words.length - 1];
+        try (QuietLog _ = new QuietLog()) {
+            switch (words[0]) {
+                case "crash" -> CrashRun.of(workload(rest), StoreAccess::submit);
+                case "elsewhere" ->
+                        CrashRun.of(workload(rest).on(ForceReach.WRITTEN), StoreAccess::submit);
+                case "faults" -> FaultSweep.allOf(workload(rest)).forEach(sweep -> sweep.run(1));
+                case "damage" -> damage(rest);
+                case "model" -> model();
+                case "transactions" -> new TransactionHistory(SEED).run(TRANSACTIONS);
+                case "delete-heavy" -> deleteHeavy(rest);
+                case "holds" ->
+                        new HoldCrashTest().crash_anywhere_keepsTheHoldAndItsLog(ForceReach.STORED);
+                case "readers" ->
+                        new BatchReaderModelTest()
+                                .next_whileOthersWrite_givesEveryDurableBatchOnce(SEED);
+                case "backups" -> backups(rest);
+                case "year" -> OperatorYear.run(Long.parseLong(rest));
+                case "heap" -> heap();
+                default -> throw new IllegalArgumentException("there is no suite " + suite);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static CrashWorkload workload(String name) {
+        return CrashWorkloads.named(name, SEED).on(ForceReach.STORED);
+    }
+
+    private static void damage(String of) throws IOException {
+        switch (of) {
+            case "of the log" -> {
+                new DamageTest().open_anySectorZeroed_isRefusedOrCutAsTheWitnessesSay();
+                new DamageTest().open_anyRecordZeroed_isRefusedOrCutAsTheWitnessesSay();
+            }
+            case "of tables" ->
+                    // Not zeroed sectors: those break entries, which is noticed without checksums.
+                    new TreeDamageTest().read_anyByteOfAnyTableFlipped_isRightOrNamesTheTable();
+            case "of values" ->
+                    new TreeDamageTest().read_anyByteOfAnyValueFlipped_isRightOrNamesTheSegment();
+            case "of the manifest" ->
+                    new TreeDamageTest().open_anyByteOfTheManifestFlipped_isRefusedOrHarmless();
+            default -> throw new IllegalArgumentException("there is no damage " + of);
+        }
+    }
+
+    private static void backups(String were) {
+        switch (were) {
+            case "made" ->
+                    new BackupCrashTest()
+                            .create_crashesAnywhere_leavesWholeBackups_andCanBeDoneAgain();
+            case "deleted" -> new BackupCrashTest().prune_crashesAnywhere_leavesWholeBackups();
+            case "restored" ->
+                    new BackupCrashTest()
+                            .restore_crashesAnywhere_leavesAWholeStoreOrNone_andCanBeDoneAgain();
+            default -> throw new IllegalArgumentException("backups are not " + were);
+        }
+    }
+
+    private static void model() {
+        RandomOperations operations = new RandomOperations(MODEL_SEED, false);
+        for (ModelOptions options : ModelOptions.sets(false)) {
+            ModelRun.of(
+                    new SimulatedHome(MODEL_SEED, options.options(), options.shape()),
+                    operations,
+                    IntStream.range(0, MODEL_OPERATIONS).boxed().toList());
+        }
+    }
+
+    private static void deleteHeavy(String suite) {
+        List<ModelOptions> sets = ModelOptions.sets(false);
+        for (int seed = 0; seed < DELETE_HEAVY_SEEDS; seed++) {
+            ModelOptions options = sets.get(seed % sets.size());
+            switch (suite) {
+                case "model" ->
+                        ModelRun.of(
+                                new SimulatedHome(seed, options.options(), options.shape()),
+                                new DeleteHeavyOperations(seed, true),
+                                IntStream.range(0, DeleteHeavyOperations.STREAM).boxed().toList());
+                case "transactions" -> DeleteHeavyTransactions.history(seed).run(TRANSACTIONS / 5);
+                default -> throw new IllegalArgumentException("no delete-heavy suite " + suite);
+            }
+        }
+    }
+
+    /** Every allocation of one part in {@link #HEAP_STRIDE}; prime, so that it meets all places. */
+    private static void heap() {
+        List<StoreAction> actions = MemoryFaultRun.writes(false);
+        // A class that fails to initialize is lost to its JVM: all of them are there before.
+        MemoryFaultRun.of(HeapFaults.from(Long.MAX_VALUE - 1, 1), actions);
+        int runs = 0;
+        int failed = 0;
+        int readOnly = 0;
+        for (int inRow : new int[] {1, 2, 5}) {
+            HeapFaults faults;
+            long nth = 1;
+            do {
+                faults = HeapFaults.from(nth, inRow);
+                MemoryFaultRun run = MemoryFaultRun.of(faults, actions);
+                runs++;
+                failed += run.failed() > 0 ? 1 : 0;
+                readOnly += run.isReadOnly() ? 1 : 0;
+                nth += HEAP_STRIDE;
+            } while (faults.happened());
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "heap ran out: %d times, %d told to a writer, %d left a read-only store\n",
+                runs,
+                failed,
+                readOnly);
+    }
+}

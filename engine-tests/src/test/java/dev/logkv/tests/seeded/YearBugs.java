@@ -1,0 +1,92 @@
+package dev.logkv.tests.seeded;
+
+import java.util.List;
+
+/** Seeded bugs that only show when features are combined; {@code OperatorYear} must find each. */
+final class YearBugs {
+
+    private YearBugs() {}
+
+    static List<SeededBug> all() {
+        return List.of(
+                bug(
+                        "one corrupt block stops all compaction",
+                        "tree/CompactionTask.java",
+                        "if (containment.contain(cause)) {",
+                        "if (false) {"),
+                bug(
+                        "a wrong clock stamps all later batches",
+                        "log/Log.java",
+                        "segment.lastMillis() - nowMillis > CLOCK_STEP_MILLIS_MAX",
+                        "false"),
+                bug(
+                        "a restore takes the newest timeline",
+                        "backup/TimeSearch.java",
+                        "all.stream().filter(this::existed).toList()",
+                        "List.of(all.getLast())"),
+                bug(
+                        "follow does not record idle time",
+                        "backup/LogTail.java",
+                        "knownMillis != backup.madeMillis()",
+                        "false"),
+                bug(
+                        "prune ignores a running restore",
+                        "backup/Places.java",
+                        "directory.share();",
+                        "directory.list();"),
+                bug(
+                        "a backup shares a corrupt file",
+                        "backup/FileIntake.java",
+                        "&& copier.compare(file, bytes, other, checksum)",
+                        "&& (copier.compare(file, bytes, other, checksum) || true)"),
+                bug(
+                        "a staging copy passes for production",
+                        "backup/Admission.java",
+                        "series.location().isSamePlace(location)",
+                        "true"),
+                bug(
+                        "forced backups push out scheduled ones",
+                        "backup/Series.java",
+                        "!backup.isExtra()",
+                        "true"),
+                bug(
+                        "backups stop after a repair",
+                        "admin/StoreRepair.java",
+                        "StoreIds.repaired(inventory.storeId(), settings.storeId())",
+                        "settings.storeId()"),
+                bug(
+                        "follow keeps reading a replaced file",
+                        "backup/LogTail.java",
+                        "batches.refresh()",
+                        "false"),
+                bug(
+                        "a feed keeps reading a replaced file",
+                        "feed/FeedReader.java",
+                        "isInDoubt |= batches.refresh();",
+                        ""),
+                bug(
+                        "a feed misses the last batch of a dead writer",
+                        "feed/FeedReader.java",
+                        "&& batches.syncAbandonedTail(directory, nowMillis)",
+                        "&& false"),
+                bug(
+                        "a restore forgets named feeds",
+                        "store/StoreFeeds.java",
+                        "feeds.checkNew(name);",
+                        ""),
+                bug(
+                        "two consumers share a name",
+                        "store/StoreFeeds.java",
+                        "Mode.EXCLUSIVE",
+                        "Mode.SHARED"),
+                bug(
+                        "an idle feed is lost",
+                        "log/retention/LogGap.java",
+                        "header.firstSequence() > wanted.nextSequence()",
+                        "!continues(header, wanted)"));
+    }
+
+    private static SeededBug bug(String name, String source, String correct, String wrong) {
+        return SeededBug.of(name, source, correct, wrong, "year 1", "year 2", "year 3");
+    }
+}

@@ -1,0 +1,50 @@
+package dev.logkv.tests.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Options;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How the log is divided where the indexes over it may take only so much memory. */
+class IndexMemoryTest {
+
+    private static final int BATCHES = 4_000;
+    private static final int BATCH_ENTRIES = 50;
+    private static final int FLUSHES_MAX = 100;
+
+    /** A segment whose index is full from the beginning would hold one batch. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void segments_ofTinyEntries_areFullBeforeTheirIndexes(int budgetMib) {
+        SimulatedStore store =
+                SimulatedStore.open(
+                        SimulatedFileSystem.inMemory(),
+                        Options.builder().memoryBudget((long) budgetMib << 20).build(),
+                        1,
+                        new VirtualClock());
+
+        for (int i = 0; i < BATCHES; i++) {
+            long first = (long) i * BATCH_ENTRIES;
+            store.db()
+                    .write(
+                            batch -> {
+                                for (int k = 0; k < BATCH_ENTRIES; k++) {
+                                    batch.put(key(first + k), new byte[0]);
+                                }
+                            });
+            assertThat(store.db().stats().tree().flushes()).isLessThan(FLUSHES_MAX);
+        }
+
+        assertThat(store.db().stats().indexBytes()).isLessThanOrEqualTo((long) budgetMib << 20);
+        store.db().close();
+    }
+
+    private static byte[] key(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(Long.reverse(number)).array();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.logkv.tests.space;
+
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.fs.StoreFile;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+
+/**
+ * The real file system, on which nothing can be reserved, as on one that copies on write: what was
+ * allocated is as long as it should be, and takes its space when it is stored to or written. On a
+ * full device the kernel refuses that with the same signal and the same error.
+ */
+final class UnreservedFileSystem {
+
+    private UnreservedFileSystem() {}
+
+    static FileSystem open() {
+        return (FileSystem) wrap(new DiskFileSystem());
+    }
+
+    private static Object wrap(Object real) {
+        return switch (real) {
+            case FileSystem _ -> proxy(FileSystem.class, real);
+            case Directory _ -> proxy(Directory.class, real);
+            case StoreFile _ -> proxy(StoreFile.class, real);
+            case null, default -> real;
+        };
+    }
+
+    private static Object proxy(Class<?> type, Object real) {
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    if (method.getName().equals("allocate")) {
+                        StoreFile file = (StoreFile) real;
+                        file.extend(Math.max(file.size(), (long) arguments[1]));
+                        return null;
+                    }
+                    try {
+                        return wrap(method.invoke(real, arguments));
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                };
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
+    }
+}

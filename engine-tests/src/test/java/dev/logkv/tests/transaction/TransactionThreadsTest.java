@@ -1,0 +1,156 @@
+package dev.logkv.tests.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Range;
+import dev.logkv.Transaction;
+import dev.logkv.tests.support.TreeStore;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Transactions of many threads at once, for which there has to be an order that explains what each
+ * of them has seen, see {@link TransactionGraph}. That finds lost updates, write skew and phantoms.
+ *
+ * <p>{@code logkv.transactions.count} is how many there are.
+ */
+class TransactionThreadsTest {
+
+    private static final int COUNT = Integer.getInteger("logkv.transactions.count", 8_000);
+    private static final int THREADS = 4;
+
+    /** So many transactions in a row work on the same lists, which stay short that way. */
+    private static final int OF_ONE_GROUP = 100;
+
+    private static final int LISTS = 5;
+
+    @TempDir private Path temp;
+
+    private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger conflicts = new AtomicInteger();
+
+    /** What one transaction has seen. */
+    private record Saw(int transaction, int list, int length) {}
+
+    @Test
+    void transactions_ofManyThreads_haveAnOrder() throws Exception {
+        try (LogKV db = TreeStore.open(temp);
+                ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+            List<Future<List<Saw>>> running = new ArrayList<>();
+            for (int i = 0; i < THREADS; i++) {
+                SplittableRandom random = new SplittableRandom(i);
+                running.add(threads.submit(() -> work(db, random)));
+            }
+            TransactionGraph graph = new TransactionGraph();
+            for (Future<List<Saw>> thread : running) {
+                thread.get().forEach(saw -> graph.saw(saw.transaction, saw.list, saw.length));
+            }
+            Map<Integer, int[]> lists = new HashMap<>();
+            try (Cursor cursor = db.scan(Range.all())) {
+                while (cursor.next()) {
+                    lists.put(ByteBuffer.wrap(cursor.key()).getInt(), numbers(cursor.value()));
+                }
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "%,d transactions of %d threads, and %,d that conflicted\n",
+                    COUNT,
+                    THREADS,
+                    conflicts.get());
+            assertThat(conflicts).hasPositiveValue();
+            assertThat(graph.countOfCircles(lists)).isZero();
+        }
+    }
+
+    private List<Saw> work(LogKV db, SplittableRandom random) {
+        List<Saw> all = new ArrayList<>();
+        for (int number = next.getAndIncrement(); number < COUNT; number = next.getAndIncrement()) {
+            Durability durability = random.nextInt(10) == 0 ? Durability.SYNC : Durability.BUFFERED;
+            List<Saw> saw = null;
+            while (saw == null) {
+                saw = attempt(db, number, random, durability);
+            }
+            all.addAll(saw);
+        }
+        return all;
+    }
+
+    /** Does a transaction by hand; returns what it saw, or null after a conflict. */
+    private @Nullable List<Saw> attempt(
+            LogKV db, int number, SplittableRandom random, Durability durability) {
+        int group = number / OF_ONE_GROUP * LISTS;
+        List<Saw> saw = new ArrayList<>();
+        try (Transaction transaction = db.begin()) {
+            if (random.nextInt(4) == 0) {
+                scan(transaction, group, number, saw);
+            } else {
+                int list = group + random.nextInt(LISTS);
+                saw.add(new Saw(number, list, read(transaction, db, list).length));
+            }
+            int list = group + random.nextInt(LISTS);
+            int[] present = read(transaction, db, list);
+            saw.add(new Saw(number, list, present.length));
+            transaction.put(key(list), appended(present, number));
+            transaction.commit(durability);
+            return saw;
+        } catch (LogKVException.Conflict e) {
+            conflicts.incrementAndGet();
+            return null;
+        }
+    }
+
+    /** Sees all lists of a group, those that are not there yet too. */
+    private static void scan(Transaction transaction, int group, int number, List<Saw> saw) {
+        int[] lengths = new int[LISTS];
+        try (Cursor cursor = transaction.scan(Range.of(key(group), key(group + LISTS)))) {
+            while (cursor.next()) {
+                int list = ByteBuffer.wrap(cursor.key()).getInt();
+                lengths[list - group] = numbers(cursor.value()).length;
+            }
+        }
+        for (int i = 0; i < LISTS; i++) {
+            saw.add(new Saw(number, group + i, lengths[i]));
+        }
+    }
+
+    private static byte[] key(int list) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(list).array();
+    }
+
+    private static int[] read(Transaction transaction, Bucket bucket, int list) {
+        byte[] value = transaction.get(bucket, key(list));
+        return value == null ? new int[0] : numbers(value);
+    }
+
+    private static int[] numbers(byte[] value) {
+        int[] numbers = new int[value.length / Integer.BYTES];
+        ByteBuffer.wrap(value).asIntBuffer().get(numbers);
+        return numbers;
+    }
+
+    private static byte[] appended(int[] numbers, int last) {
+        ByteBuffer value = ByteBuffer.allocate((numbers.length + 1) * Integer.BYTES);
+        for (int number : numbers) {
+            value.putInt(number);
+        }
+        return value.putInt(last).array();
+    }
+}

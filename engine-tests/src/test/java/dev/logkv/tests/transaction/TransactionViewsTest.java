@@ -1,0 +1,162 @@
+package dev.logkv.tests.transaction;
+
+import static dev.logkv.build.Utf8.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Bucket;
+import dev.logkv.Codec;
+import dev.logkv.Entry;
+import dev.logkv.KeyCodec;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
+import dev.logkv.tests.support.LoggedMessages;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Entries and typed maps of a transaction, and the warning for reads that bypass it. */
+class TransactionViewsTest {
+
+    private static final byte[] KEY = bytes("a");
+
+    private final LogKV db = LogKV.inMemory();
+
+    @AfterEach
+    void close() {
+        db.close();
+    }
+
+    private ConcurrentNavigableMap<String, Long> map(Transaction transaction) {
+        return transaction.asMap(db, KeyCodec.ofString(), Codec.ofLong());
+    }
+
+    @Test
+    void entry_storedAndOwnWrites_haveTheirOwnExpiry() {
+        Instant expiry = Instant.parse("2999-01-01T00:00:00Z");
+        Bucket other = db.bucket("other");
+        db.put(KEY, KEY, expiry);
+        other.put(KEY, KEY);
+        try (Transaction t = db.begin()) {
+            assertThat(t.entry(KEY)).isEqualTo(new Entry(KEY, KEY, expiry));
+            assertThat(t.entry(other, KEY)).isEqualTo(new Entry(KEY, KEY, null));
+            assertThat(t.put(other, KEY, KEY, expiry).entry(other, KEY))
+                    .isEqualTo(new Entry(KEY, KEY, expiry));
+            assertThat(t.delete(KEY).entry(KEY)).isNull();
+            other.delete(KEY);
+            assertThatThrownBy(t::commit).isInstanceOf(LogKVException.Conflict.class);
+        }
+    }
+
+    @Test
+    void map_everyKindOfRead_isCheckedForConflicts() {
+        List<Function<ConcurrentNavigableMap<String, Long>, ?>> reads =
+                List.of(
+                        m -> m.get("a"),
+                        m -> m.containsKey("a"),
+                        m -> m.size(),
+                        m -> m.pollFirstEntry(),
+                        m -> m.merge("a", 1L, Long::sum),
+                        m -> m.putIfAbsent("a", 1L),
+                        m -> m.values().iterator().next());
+        for (var read : reads) {
+            try (Transaction t = db.begin()) {
+                var _ = read.apply(map(t));
+                map(t).put("z", 1L);
+                db.add(KEY, 1);
+                assertThatThrownBy(t::commit).isInstanceOf(LogKVException.Conflict.class);
+            }
+        }
+        assertThat(db.get(bytes("z"))).isNull();
+    }
+
+    @Test
+    void iterator_seesOwnWrites_andReadsNoFurtherThanAsked() {
+        var outside = db.asMap(KeyCodec.ofString(), Codec.ofLong());
+        outside.putAll(Map.of("a", 1L, "b", 2L, "c", 3L));
+        try (Transaction t = db.begin()) {
+            Iterator<Long> values = map(t).values().iterator();
+            map(t).merge("b", values.next(), Long::sum);
+            values.remove();
+            assertThat(values.next()).isEqualTo(3);
+            assertThat(outside.get("b")).isEqualTo(2);
+            outside.put("c", 9L);
+            t.commit();
+            assertThatIllegalStateException().isThrownBy(values::next);
+        }
+        assertThat(outside).isEqualTo(Map.of("b", 3L, "c", 9L));
+    }
+
+    @Test
+    void transact_bodyReadsPastItsTransaction_warnsOnceAndNamesTheCall() {
+        List<Consumer<LogKV>> reads =
+                List.of(
+                        s -> s.get(KEY),
+                        s -> s.bucket("b").entry(KEY),
+                        s -> s.getAll(List.of(KEY)),
+                        s -> s.read(KEY, _ -> 1),
+                        s -> s.first(),
+                        s -> s.snapshot().close(),
+                        s -> s.begin().close(),
+                        s -> assertThat(s.asMap(KeyCodec.ofInt(), Codec.ofLong()).get(1)).isNull());
+        for (Consumer<LogKV> read : reads) {
+            List<String> warnings =
+                    warningsOf(
+                            store -> {
+                                for (int i = 0; i < 3; i++) {
+                                    store.transact(
+                                            t -> {
+                                                read.accept(store);
+                                                return t;
+                                            });
+                                }
+                            });
+            assertThat(warnings).singleElement().asString().contains("outside its transaction");
+        }
+    }
+
+    @Test
+    void otherReads_doNotWarn() {
+        assertThat(warningsOf(this::readProperly)).isEmpty();
+    }
+
+    private void readProperly(LogKV store) {
+        try (Snapshot before = store.snapshot()) {
+            store.transact(
+                    t -> {
+                        t.asMap(store.bucket("new"), KeyCodec.ofInt(), Codec.ofLong())
+                                .merge(1, 1L, Long::sum);
+                        before.get(KEY);
+                        db.get(KEY); // another store
+                        return CompletableFuture.supplyAsync(
+                                        () -> store.get(KEY), Thread::startVirtualThread)
+                                .join();
+                    });
+        }
+        store.compute(KEY, _ -> store.get(KEY));
+        try (Transaction _ = store.begin()) {
+            store.get(KEY);
+        }
+    }
+
+    /** Returns the logged messages that name this class. */
+    private static List<String> warningsOf(Consumer<LogKV> program) {
+        return LoggedMessages.containing(
+                "TransactionViewsTest",
+                () -> {
+                    try (LogKV store = LogKV.inMemory()) {
+                        program.accept(store);
+                    }
+                });
+    }
+}

@@ -1,0 +1,2 @@
+/** Transactions: isolation, conflicts and serializability. */
+package dev.logkv.tests.transaction;
