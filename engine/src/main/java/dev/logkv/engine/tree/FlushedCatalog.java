@@ -38,7 +38,7 @@ final class FlushedCatalog {
     private final NavigableMap<Integer, Listed> byId = new TreeMap<>();
 
     /**
-     * @throws LogKVException.Corruption if the catalog cannot be read
+     * @throws dev.logkv.LogKVException.Corruption if the catalog cannot be read
      */
     FlushedCatalog(Version version, LongFunction<Table> tables) {
         byId.put(CatalogLayout.DEFAULT_ID, new Listed("", NOT_DROPPED));

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the key ranges that must be deleted before the corrupt files of a version can be removed.
- * Each range is within one bucket. Methods throw {@link LogKVException.Corruption} if the bucket
- * catalog is corrupt. Not thread-safe.
+ * Each range is within one bucket. Methods throw {@link dev.logkv.LogKVException.Corruption} if the
+ * bucket catalog is corrupt. Not thread-safe.
  */
 final class LostRanges {
 
