@@ -81,8 +81,7 @@ public final class CallerProgress implements ProgressListener {
             case null -> {}
             case Error e -> throw e;
             case RuntimeException e -> throw e;
-            case Throwable t ->
-                    throw new IllegalStateException(t); // an undeclared checked exception
+            case Throwable t -> throw new IllegalStateException(t); // undeclared checked type
         }
     }
 

@@ -220,7 +220,7 @@ public final class StoreAdmin {
             return;
         }
         try (Directory directory = fileSystem.openDirectory(made)) {
-            checkOwn(directory); // before creating a lock file in a directory that may not be ours
+            checkOwn(directory); // before creating a lock file: it may not be ours
             directory.lock();
             checkOwn(directory);
             for (String name : directory.list()) {
@@ -255,8 +255,7 @@ public final class StoreAdmin {
     private Directory openEmpty(Path path, @Nullable Directory like) throws IOException {
         Directory directory = fileSystem.openDirectory(path, like);
         try {
-            checkEmpty(
-                    directory); // before creating a lock file in a directory that may not be ours
+            checkEmpty(directory); // before creating a lock file: it may not be ours
             directory.lock();
             checkEmpty(directory);
             return directory;

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The implementation of {@link Backup}: the operations on one backup repository, which is a
+ * Backs the public {@link Backup} class: the operations on one backup repository, which is a
  * directory. File I/O runs on engine threads while the caller waits.
  */
 public final class BackupRepository {
@@ -151,10 +151,7 @@ public final class BackupRepository {
             Path store, List<String> warnings, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
-        try (Directory directory =
-                places
-                        .openLocked()) { // lock first, so that no other backup can be newer than
-                                         // this one
+        try (Directory directory = places.openLocked()) { // first, so no backup can be newer
             return create(store, directory, began, warnings, listener);
         }
     }

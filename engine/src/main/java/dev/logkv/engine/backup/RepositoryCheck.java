@@ -34,9 +34,7 @@ final class RepositoryCheck {
         Map<String, LogKVException.Corruption> damage = damage(needs, needs.keySet(), check);
         Contents present = Contents.of(directory);
         SortedMap<String, Need> presentNeeds = Need.ofAll(present.backups());
-        if (!damage
-                .isEmpty()) { // recheck: the file may have been pruned with the last backup that
-                              // needed it
+        if (!damage.isEmpty()) { // recheck: a file may have been pruned meanwhile
             damage = damage(presentNeeds, damage.keySet(), check);
         }
         List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));

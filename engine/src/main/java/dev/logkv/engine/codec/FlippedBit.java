@@ -43,8 +43,7 @@ public final class FlippedBit {
         MemorySegment sealed = MemorySegment.ofArray(bytes);
         int expected = sealed.get(Layouts.U32, length);
         int actual = Envelope.checksum(sealed, length);
-        if (Integer.bitCount(actual ^ expected)
-                == 1) { // no flipped data bit gives a one-bit difference
+        if (Integer.bitCount(actual ^ expected) == 1) { // no data bit has this effect
             sealed.set(Layouts.U32, length, actual);
             return length + Integer.numberOfTrailingZeros(actual ^ expected) / Byte.SIZE;
         }

@@ -150,12 +150,7 @@ public final class Loads {
             try (LoadMerge merge = load.call(tables::beginMerge)) {
                 load.merge(merge, progress);
             }
-            load.call(
-                    () ->
-                            explained(
-                                    () ->
-                                            tables.endMerge(
-                                                    sources))); // frees space, so no space check
+            load.call(() -> explained(() -> tables.endMerge(sources))); // frees space
         }
         return load.call(() -> guarded(() -> install(tables, before)));
     }

@@ -31,8 +31,7 @@ record Beginning(
         if (!parts.health().isForReading()) {
             return of(parts, taking, null);
         }
-        synchronized (
-                snapshots) { // keeps refresh from replacing the view between pin and registration
+        synchronized (snapshots) { // no refresh between the pin and the registration
             return of(parts, taking, parts.readPath().new PinnedView());
         }
     }
