@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *     already flushed, and only connect this backup to earlier ones
  * @param lineage how it relates to earlier backups
  * @param isExtra whether a bulk load or a gap in the log caused it; pruning does not count it
- * @param feeds the names of the store's feeds; see {@link LostFeeds}
+ * @param feeds the names of the store's feeds; see {@link dev.logkv.engine.log.retention.LostFeeds}
  */
 record StoredBackup(
         long number,
