@@ -135,8 +135,8 @@ public final class Commands implements CommandTree {
     }
 
     /**
-     * Refuses arguments with the character that the JVM puts in the place of what it cannot decode.
-     * Different names would become one: of keys and buckets, and of files.
+     * Rejects arguments that contain U+FFFD, which the JVM substitutes for bytes it cannot decode.
+     * Different keys, buckets or files would otherwise get the same name.
      */
     private static void checkDecoded(String... args) {
         for (String argument : args) {

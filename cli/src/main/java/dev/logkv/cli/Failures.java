@@ -24,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Turns whatever ends a command into one line of text and an exit code. */
+/** Maps any failure of a command to a one-line message and an exit code. */
 final class Failures implements IExecutionExceptionHandler, IParameterExceptionHandler {
 
     private final RootCommand root;
@@ -37,7 +37,10 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
     public int handleParseException(ParameterException failure, String[] args) {
         CommandLine command = failure.getCommandLine();
         String name = command.getCommandSpec().qualifiedName().strip();
-        String help = name.isEmpty() ? "help" : name + " --help"; // without a name in the shell
+        String help =
+                name.isEmpty()
+                        ? "help"
+                        : name + " --help"; // commands have no name prefix in the shell
         say(
                 failure instanceof UnmatchedArgumentException unmatched
                         ? words(unmatched, command)
@@ -70,7 +73,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                 ExitCodes.DAMAGE);
     }
 
-    /** Returns the store that a command was given. */
+    /** Returns the store directory that a command was given. */
     private static Optional<Path> directory(CommandLine command) {
         return command.getCommandSpec().positionalParameters().stream()
                 .filter(parameter -> parameter.paramLabel().equals(StoreDirectory.DIRECTORY))
@@ -78,7 +81,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                 .map(parameter -> parameter.getValue());
     }
 
-    /** Says what happened and returns the exit code. */
+    /** Reports a failure and returns its exit code. */
     int handle(Throwable failure) {
         if (failure instanceof OutputFailure output && output.isBrokenPipe()) {
             return ExitCodes.BROKEN_PIPE;

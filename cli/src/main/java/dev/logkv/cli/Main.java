@@ -16,23 +16,23 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs the command and ends the JVM with its exit code. */
+    /** Runs the command and exits the JVM with its exit code. */
     public static void main(String[] args) {
         Locale.setDefault(Locale.ROOT); // for libraries that format numbers in their messages
         Streams streams = Streams.ofProcess();
-        System.setErr(streams.err()); // what the JDK and loggers say is UTF-8, too
+        System.setErr(streams.err()); // so that output of the JDK and of loggers is UTF-8 too
         for (String warning : EnvironmentCheck.warnings(System.getenv())) {
             streams.say(warning);
         }
         int exitCode = run(args, streams);
         if (PlainGet.of(args) != null) {
-            // Nothing is left to do at the exit, which begins with a search for loggers.
+            // Nothing needs cleanup, and System.exit would first look up a logger.
             Runtime.getRuntime().halt(exitCode);
         }
         System.exit(exitCode);
     }
 
-    /** Runs the command on streams and returns its exit code. */
+    /** Runs a command line on the given streams and returns its exit code. */
     static int run(String[] args, Streams streams) {
         Stores stores = new DiskStores(Options.builder(), streams.err());
         PlainGet get = PlainGet.of(args);

@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code get DIR KEY [--bucket NAME]}, for which scripts wait most often. It is read
- * and done here, because to load the library that reads command lines takes longer than to open a
- * store and find a key. Whatever is not plain is left to {@link GetCommand}.
+ * A fast path for {@code get DIR KEY [--bucket NAME]} that bypasses picocli, because loading
+ * picocli takes longer than opening a store and reading a key. Any other form, and any failure,
+ * falls back to {@link GetCommand}.
  */
 final class PlainGet {
 
@@ -34,7 +34,7 @@ final class PlainGet {
         this.bucket = bucket;
     }
 
-    /** Returns the look-up that a command line asks for, or null if it is anything else. */
+    /** Returns the lookup that the arguments describe, or null if they have any other form. */
     static @Nullable PlainGet of(String... args) {
         if (args.length == 0 || !args[0].equals("get")) {
             return null;
@@ -59,8 +59,8 @@ final class PlainGet {
     }
 
     /**
-     * Does it, and returns the exit code; or returns a negative number and has said nothing, if it
-     * takes more than to look and to print.
+     * Prints the value and returns the exit code. Returns a negative number, without any output, if
+     * the caller must fall back to the full command.
      *
      * @throws dev.logkv.cli.console.OutputFailure if the value cannot be written
      */
@@ -74,7 +74,7 @@ final class PlainGet {
             Bucket entries = session.db().bucket(bucket);
             value = entries.get(KeyText.parse(key, false));
         } catch (RuntimeException | OutOfMemoryError e) {
-            return -1; // the other way explains it
+            return -1; // the full command reports the error
         }
         streams.err().writeBytes(news.toByteArray());
         if (value == null) {

@@ -114,7 +114,10 @@ final class RootCommand implements Runnable, CommandContext {
         return debug || "1".equals(System.getenv(EnvironmentCheck.DEBUG));
     }
 
-    /** The version that the build recorded: for the module, and in the jar for the class path. */
+    /**
+     * Reads the build version from the module descriptor, or from the jar manifest on the class
+     * path.
+     */
     static final class Version implements IVersionProvider {
 
         @Override

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The command line in processes of the C locale, as cron jobs and many containers have it, whose
- * JVM has a locale with digits of its own.
+ * Runs the command in child processes with the C locale, as cron jobs and containers do, and with a
+ * JVM locale that has non-ASCII digits.
  */
 @EnabledOnOs(OS.LINUX) // elsewhere a JVM decodes arguments as UTF-8 in any locale
 class CLocaleTest {

@@ -13,17 +13,17 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
-/** Runs the command in this JVM, on small stores, and keeps what it says. */
+/** Runs the command in this JVM, on stores with small segments, and captures its output. */
 public final class Cli {
 
     private Cli() {}
 
     /**
-     * What a run left behind.
+     * The exit code and output of a run.
      *
      * @param exitCode one of {@link ExitCodes}
-     * @param latin1 standard output, a character for each byte
-     * @param err text of standard error
+     * @param latin1 standard output, one character per byte
+     * @param err standard error
      */
     public record Result(int exitCode, String latin1, String err) {
 
@@ -38,7 +38,7 @@ public final class Cli {
         }
     }
 
-    /** Runs the command with arguments, whose text forms are taken. */
+    /** Runs the command; each argument is converted with {@link String#valueOf}. */
     public static Result run(Object... arguments) {
         return runWithInput(new byte[0], arguments);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script that the launcher and the Maven wrapper find their JDK with, run on made-up JDKs. */
+/** Runs the JDK search script of the launcher and the Maven wrapper against fake JDKs. */
 @DisabledOnOs(OS.WINDOWS) // a shell script; on Windows JAVA_HOME is set by hand
 class FindJdkTest {
 

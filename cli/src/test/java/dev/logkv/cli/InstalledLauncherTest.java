@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher as it is installed, with a JVM that only writes down how it was started. */
+/** Runs the installed launcher script with a fake JVM that records its arguments. */
 @DisabledOnOs(OS.WINDOWS) // a shell script
 class InstalledLauncherTest {
 

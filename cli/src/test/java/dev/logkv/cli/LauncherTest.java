@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher, in a checkout that was built, with a JVM that only says how it was started. */
+/** Runs the launcher script in a built checkout, with a fake JVM that prints its arguments. */
 @DisabledOnOs(OS.WINDOWS) // a shell script
 class LauncherTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A plain {@code get} answers like one that is read by the library. */
+/** The fast path for {@code get} gives the same answers as the picocli command. */
 @Tag("text")
 class PlainGetTest {
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
-/** Merges everything. */
+/** The {@code compact} command: runs a full compaction. */
 @Command(
         name = "compact",
         header = "Run a full compaction and reclaim the space of dead data.",
@@ -78,8 +78,8 @@ public final class CompactCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns how much has reached the bottom, where everything ends; or when everything was there
-     * before, how much was written.
+     * Returns the progress in bytes: how much data has reached the bottom level or, if all of it
+     * started there, how much has been rewritten.
      */
     static long done(Stats before, Stats now) {
         long total = bytesAboveBottom(before);
@@ -88,7 +88,7 @@ public final class CompactCommand implements Callable<Integer> {
                 : Math.max(0, total - bytesAboveBottom(now));
     }
 
-    /** Returns the bytes that are yet to be merged into the bottom, those in the log included. */
+    /** Returns the bytes that remain to be compacted into the bottom level, including the log. */
     private static long bytesAboveBottom(Stats stats) {
         long tables =
                 stats.tree().levels().stream()

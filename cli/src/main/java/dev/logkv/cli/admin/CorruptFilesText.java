@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The corrupt files of a store as text, with the arguments of {@code delete} that clear them. */
+/** Formats the corrupt files of a store, with the {@code delete} commands that clear them. */
 final class CorruptFilesText {
 
     private CorruptFilesText() {}

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Prints a file of a store in words. */
+/** The {@code dump} command: prints a file of a store in readable form. */
 @Command(
         name = "dump",
         header = "Print a file of a store in readable form.",
@@ -49,7 +49,7 @@ public final class DumpCommand implements Callable<Integer> {
         if (Files.isDirectory(file)) {
             throw CommandFailure.badInput(file + " is a directory" + advice());
         }
-        boolean isUnknown = !Files.exists(file) && !Files.notExists(file); // for want of rights
+        boolean isUnknown = !Files.exists(file) && !Files.notExists(file); // no permission to check
         if (!Files.isRegularFile(file) && !isUnknown) {
             throw CommandFailure.badInput("there is no file " + file);
         }
@@ -65,7 +65,7 @@ public final class DumpCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** Names a file of the directory that can be printed, the newest segment if there is one. */
+    /** Suggests a file of the directory to dump, preferring the newest segment. */
     private String advice() throws IOException {
         try (Stream<Path> files = Files.list(file)) {
             return files.filter(DumpCommand::isOfStore)

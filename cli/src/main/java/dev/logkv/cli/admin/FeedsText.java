@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The feeds of a store for a person. */
+/** Formats the named change feeds of a store for {@code stats}. */
 final class FeedsText {
 
     private FeedsText() {}

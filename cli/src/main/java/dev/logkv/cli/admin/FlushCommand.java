@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
-/** Writes what is in the log to sorted tables. */
+/** The {@code flush} command: flushes the memtables to tables. */
 @Command(
         name = "flush",
         header = "Flush the memtables to sorted tables.",

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Makes a new store of what is whole of a damaged one. */
+/** The {@code repair} command: salvages the intact data of a corrupt store. */
 @Command(
         name = "repair",
         header = "Salvage the intact data of a corrupt store into a new store.",
@@ -64,7 +64,7 @@ public final class RepairCommand implements Callable<Integer> {
         if (inPlace == (made != null)) {
             throw CommandFailure.usage("repair needs either TARGET or --in-place");
         }
-        // In place it may have been interrupted: then nothing has the store's name.
+        // After an interrupted in-place repair, the directory may not exist.
         Path damaged = inPlace ? store.directory() : store.existingDirectory();
         Repair repair =
                 ProgressTask.of(

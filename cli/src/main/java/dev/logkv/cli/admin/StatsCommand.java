@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** Prints figures of a store. */
+/** The {@code stats} command: prints the metrics of a store. */
 @Command(
         name = "stats",
         header = "Print the metrics of a store.",

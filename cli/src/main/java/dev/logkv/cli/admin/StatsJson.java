@@ -10,12 +10,12 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Figures of a store as JSON. */
+/** Formats the output of {@code stats --json}. */
 final class StatsJson {
 
     private StatsJson() {}
 
-    /** Returns the figures as one JSON object, its members named as the components of Stats. */
+    /** Returns one JSON object whose members are named after the components of {@link Stats}. */
     static String of(Stats stats, List<String> buckets, List<FeedInfo> feeds) {
         var text = new StringWriter();
         try (JsonGenerator json =

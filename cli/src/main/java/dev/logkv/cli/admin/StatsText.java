@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Figures of a store for a person. */
+/** Formats the human-readable output of {@code stats}. */
 final class StatsText {
 
     private static final String NONE = "none";
@@ -22,9 +22,9 @@ final class StatsText {
     private StatsText() {}
 
     /**
-     * Returns the figures as lines of text.
+     * Returns the metrics as lines of text.
      *
-     * @param isReadOnly whether nothing is going on in the store, as far as this process knows
+     * @param isReadOnly whether to omit background activity, which only the writer knows
      */
     static List<String> lines(Stats stats, List<String> buckets, boolean isReadOnly, Style style) {
         var lines = new ArrayList<String>();

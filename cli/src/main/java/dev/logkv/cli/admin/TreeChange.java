@@ -12,16 +12,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What a flush or a compaction did to the levels of a store.
+ * The levels of a store before and after a flush or compaction.
  *
- * @param nanos how long it took, in nanoseconds
+ * @param nanos the duration of the operation
  */
 record TreeChange(Stats before, Stats after, long nanos) {
 
     /**
-     * Returns the levels before and after, and then a sentence.
+     * Returns a before-and-after table, followed by a summary line.
      *
-     * @param done what was done, in a word
+     * @param done the verb of the summary, such as "flushed"
      */
     List<String> lines(String done, Style style) {
         var lines = new ArrayList<String>(table().render(style));

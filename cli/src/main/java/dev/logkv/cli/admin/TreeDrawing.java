@@ -11,9 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The store as a column of bars: the log on top, then each level of tables, so that what is newest
- * comes first and a read goes from the top to the bottom; at last the large values that tables
- * point to. All bars have one scale. Fits {@value #WIDTH} columns.
+ * Draws the LSM tree as a bar chart in lookup order: the log, each level of tables, and then the
+ * value segments. All bars have the same scale. Fits in {@value #WIDTH} columns.
  */
 final class TreeDrawing {
 
@@ -25,10 +24,10 @@ final class TreeDrawing {
     private static final String DEAD = ".";
 
     /**
-     * One bar and its figures; a figure that does not apply is empty.
+     * One bar and its columns; a column that does not apply is empty.
      *
      * @param bytes length of the bar
-     * @param usedBytes how much of it is drawn as used
+     * @param usedBytes the part that is drawn as live
      */
     private record Row(
             String name,
@@ -60,7 +59,7 @@ final class TreeDrawing {
         addValues(stats.tree().valueSegments());
     }
 
-    /** Returns what a level is called. */
+    /** Returns the label of a level. */
     static String name(LevelStats level) {
         return level.bottom() ? "bottom" : "level " + level.level();
     }
@@ -123,7 +122,7 @@ final class TreeDrawing {
                         Math.round(100.0 * stats.indexBytes() / stats.memoryBudget()));
     }
 
-    /** Returns how long the longest bar may be: what the figures leave of the line. */
+    /** Returns the length of the longest bar: the width that the other columns leave. */
     private int barCells() {
         int figures =
                 table(0).render(Style.PLAIN).stream().mapToInt(String::length).max().orElse(0);
@@ -154,7 +153,7 @@ final class TreeDrawing {
         return USED.repeat(used) + DEAD.repeat(length - used);
     }
 
-    /** Returns a share of some cells; what is there at all is seen. */
+    /** Scales a fraction to cells; any nonzero fraction gets at least one. */
     private static int cells(long part, long whole, int cells) {
         if (part == 0 || cells == 0) {
             return 0;

@@ -6,14 +6,14 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** What a verification found as JSON. */
+/** Formats the output of {@code verify --json}. */
 final class VerificationJson {
 
     private VerificationJson() {}
 
     /**
-     * Returns it as one JSON object, its members named as the components of Verification. What is
-     * not known is left out.
+     * Returns one JSON object whose members are named after the components of {@link Verification}.
+     * Unknown values are omitted.
      */
     static String of(Verification found) {
         var text = new StringWriter();

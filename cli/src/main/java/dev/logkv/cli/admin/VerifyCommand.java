@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** Reads every file of a store and checks it. */
+/** The {@code verify} command: checks every file of a closed store. */
 @Command(
         name = "verify",
         header = "Read and check every file of a store.",

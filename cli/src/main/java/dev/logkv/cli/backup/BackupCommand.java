@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Makes a backup of a store. */
+/** The {@code backup} command: makes one incremental backup, or backs up continuously. */
 @Command(
         name = "backup",
         header = "Back up a store, which may be open.",
@@ -114,7 +114,8 @@ public final class BackupCommand implements Callable<Integer> {
                             keep == null ? Integer.MAX_VALUE : keep);
         }
         if (keepLog != null) {
-            backup.keepLog(directory, keepLog); // first: it has to be there until it is copied
+            backup.keepLog(
+                    directory, keepLog); // first, so that the log is retained until it is copied
         }
         Output out = context.streams().out();
         Backup.Created made =

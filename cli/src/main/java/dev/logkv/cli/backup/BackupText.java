@@ -8,12 +8,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Describes a repository that has backups of more than one copy of a store. */
+/** Messages that several backup commands print. */
 final class BackupText {
 
     private BackupText() {}
 
-    /** Returns a warning that names the newest backup of each copy, or nothing if there is one. */
+    /**
+     * Returns a warning that names the newest backup of each copy of the store, if the repository
+     * has backups of several copies.
+     */
     static Optional<String> warning(Backup.Listing listing) {
         Map<Integer, Backup.Entry> newest = new TreeMap<>();
         listing.backups().forEach(backup -> newest.put(backup.store(), backup));
@@ -37,7 +40,7 @@ final class BackupText {
                         newest.number());
     }
 
-    /** Says what a backup has. */
+    /** Returns the summary line of a new backup. */
     static String summary(Backup.Created made, Path repository) {
         return "backup %s in %s: %s new, %s shared, in %s; up to sequence number %s, as of %s"
                 .formatted(

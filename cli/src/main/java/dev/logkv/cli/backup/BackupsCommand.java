@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Lists the backups in a directory. */
+/** The {@code backups} command: lists, and optionally verifies, a backup repository. */
 @Command(
         name = "backups",
         header = "List backups and the points in time that can be restored.",

@@ -8,14 +8,14 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** What a directory with backups has as JSON. */
+/** Formats the output of {@code backups --json}. */
 final class BackupsJson {
 
     private BackupsJson() {}
 
     /**
-     * Returns it as one JSON object, its members named as the components of Backup.Listing and
-     * Backup.Verified.
+     * Returns one JSON object whose members are named after the components of {@link
+     * Backup.Listing} and {@link Backup.Verified}.
      */
     static String of(Backup.Listing listing, Backup.@Nullable Verified verified) {
         var text = new StringWriter();

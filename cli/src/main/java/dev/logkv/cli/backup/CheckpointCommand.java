@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Copies a store as it is now. */
+/** The {@code checkpoint} command: creates a consistent copy of a store. */
 @Command(
         name = "checkpoint",
         header = "Create a consistent copy of a store in a new directory.",

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Backups of a store that are made until somebody presses Ctrl-C. The JVM waits then until what is
- * being copied is there, and says what is stored.
+ * Runs {@code backup --follow} until Ctrl-C. A shutdown hook delays the exit until the current copy
+ * step has ended and its result is printed.
  */
 final class ContinuousBackup {
 
@@ -20,7 +20,7 @@ final class ContinuousBackup {
     private final Path repository;
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    /** The newest backup that was told about, by its number. */
+    /** The number of the newest backup that has been reported. */
     private long told;
 
     ContinuousBackup(Streams streams, Backup backup, Path repository) {
@@ -43,7 +43,7 @@ final class ContinuousBackup {
         }
     }
 
-    /** A backup takes longer than somebody wants to wait who has pressed Ctrl-C. */
+    /** Reports progress, and lets Ctrl-C abort a backup in progress, which can take long. */
     private void making(long done, long total, ProgressBar progress) {
         streams.checkInterrupted();
         progress.update(done, total);
@@ -80,7 +80,7 @@ final class ContinuousBackup {
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {
-            // the JVM is ending, and the hook has run
+            // the JVM is already shutting down
         }
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Makes a store of a backup. */
+/** The {@code restore} command: restores a backup or a point in time into a new store. */
 @Command(
         name = "restore",
         header = "Restore a store from a backup, or to a point in time.",
@@ -59,7 +59,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @ArgGroup private @Nullable Moment moment;
 
-    /** Up to where the store is restored; one of the options. */
+    /** The mutually exclusive options that choose the restore point. */
     static final class Moment {
 
         @Option(
@@ -125,7 +125,10 @@ public final class RestoreCommand implements Callable<Integer> {
                         restored.time());
     }
 
-    /** Somebody who has restored a wrong moment once wants the history before that. */
+    /**
+     * Names other timelines with this sequence number: after a mistaken restore, the user may want
+     * the earlier one.
+     */
     private void tellOtherLines(Backup.Listing listing, Backup.Restored restored, long sequence) {
         int own =
                 listing.backups().stream()

@@ -2,7 +2,7 @@ package dev.logkv.cli.command;
 
 import dev.logkv.cli.record.BadRecordException;
 
-/** Ends a command with a message of one line and an exit code of {@link ExitCodes}. */
+/** Ends a command with a one-line message and one of {@link ExitCodes}. */
 public final class CommandFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -14,17 +14,17 @@ public final class CommandFailure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** Something on the command line makes no sense. */
+    /** Returns a failure for invalid arguments. */
     public static CommandFailure usage(String message) {
         return new CommandFailure(ExitCodes.USAGE, message);
     }
 
-    /** The store, or a bucket of it, is not there. */
+    /** Returns a failure for a store, bucket or output that is missing or cannot be used. */
     public static CommandFailure unusable(String message) {
         return new CommandFailure(ExitCodes.UNUSABLE, message);
     }
 
-    /** A file cannot be read in. */
+    /** Returns a failure for an input file that is missing or malformed. */
     public static CommandFailure badInput(String message) {
         return new CommandFailure(ExitCodes.BAD_INPUT, message);
     }
@@ -33,7 +33,7 @@ public final class CommandFailure extends RuntimeException {
         return exitCode;
     }
 
-    /** A record cannot be read, because of the file or for lack of memory. */
+    /** Returns the failure for an unreadable record: bad input, unless memory ran out. */
     public static CommandFailure of(BadRecordException cause, String message) {
         return cause.isMemoryShortage() ? unusable(message) : badInput(message);
     }

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Counts what is read through it. For one thread. */
+/** An input stream that counts the bytes read, for progress bars. Not thread-safe. */
 public final class CountedInput extends FilterInputStream {
 
     private long bytes;

@@ -18,14 +18,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Stores on disk, opened for one command and closed after it. News of theirs go to a stream. */
+/** Opens stores on disk for the duration of one command, and prints their events to a stream. */
 public final class DiskStores implements Stores {
 
     private final Options.Builder options;
     private final PrintStream news;
 
     /**
-     * @param options what the stores are opened with, but for the listener and the compression
+     * Creates a source of stores.
+     *
+     * @param options used to open them; the event listener and the compression are overridden
      */
     public DiskStores(Options.Builder options, PrintStream news) {
         this.options = options.eventListener(this::tell);
@@ -39,7 +41,7 @@ public final class DiskStores implements Stores {
                 LogKV.open(directory, options.compression(compression(directory)).build()));
     }
 
-    /** What a command writes into tables is compressed as they are. */
+    /** Detects the compression of the existing tables, so that new tables use the same. */
     private static Compression compression(Path directory) {
         if (!holdsStore(directory)) {
             return Compression.NONE;
@@ -47,7 +49,7 @@ public final class DiskStores implements Stores {
         try {
             return EngineTools.compressionOf(directory);
         } catch (IOException e) {
-            return Compression.NONE; // the store cannot be opened either, which says why
+            return Compression.NONE; // opening the store will fail too, and report the cause
         }
     }
 
@@ -66,7 +68,7 @@ public final class DiskStores implements Stores {
     /**
      * {@inheritDoc}
      *
-     * <p>If a process writes to it, says so, and as of when it is read.
+     * <p>If a writer has the store open, prints the time of the state that is read.
      */
     @Override
     public Session openToRead(Path directory) {
@@ -84,15 +86,15 @@ public final class DiskStores implements Stores {
         try {
             return EngineTools.writerOf(directory);
         } catch (IOException e) {
-            return null; // not allowed to look
+            return null; // no permission to check
         }
     }
 
     /**
-     * Says that there is no store in a directory if there is none.
+     * Checks that a directory contains a store.
      *
-     * @throws CommandFailure then
-     * @throws LogKVException.Io if it is missing because a repair in place was interrupted
+     * @throws CommandFailure if it does not
+     * @throws LogKVException.Io if the store is missing because an in-place repair was interrupted
      */
     public static void checkHoldsStore(Path directory) {
         checkIsNoFile(directory);
@@ -109,14 +111,18 @@ public final class DiskStores implements Stores {
         }
     }
 
-    /** By which names an interrupted repair has left the store, the engine knows. */
+    /**
+     * Lets the engine detect an interrupted in-place repair, which leaves the store under other
+     * names.
+     */
     private static void askEngine(Path missing) {
         try {
             LogKV.verify(missing);
         } catch (IllegalArgumentException noStore) {
-            // Said by the caller, with what to do about it.
+            // The caller reports this, with advice.
         } catch (LogKVException.Io unknown) {
-            // Nobody wants to verify it; or a repair was interrupted, which has no cause.
+            // Unwrap an I/O error: the user did not ask to verify. An interrupted repair has no
+            // cause.
             throw unknown.getCause() instanceof IOException cause
                     ? new UncheckedIOException(cause)
                     : unknown;
@@ -127,14 +133,14 @@ public final class DiskStores implements Stores {
         news.println("logkv: " + KeyText.onOneLine(message));
     }
 
-    /** Faults are logged by the engine itself. */
+    /** Prints an event, except for faults, which the engine logs itself. */
     private void tell(Event event) {
         if (!event.isFault()) {
             say(event.message());
         }
     }
 
-    /** Whether there is any file of a store: one that lacks others is for the engine to judge. */
+    /** Returns whether a directory has any file of a store. The engine reports missing ones. */
     public static boolean holdsStore(Path directory) {
         return fileNames(directory).stream().anyMatch(EngineTools::isStoreFile);
     }

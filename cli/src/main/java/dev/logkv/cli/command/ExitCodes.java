@@ -1,37 +1,37 @@
 package dev.logkv.cli.command;
 
-/** How the command ends. Scripts rely on these: never renumber. */
+/** The exit codes of the {@code logkv} command. Scripts rely on them: never renumber. */
 public final class ExitCodes {
 
-    /** All went well. */
+    /** Success. */
     public static final int OK = 0;
 
-    /** The answer is no: {@code get} found no such key or bucket, {@code demo} missed a write. */
+    /** A negative answer: for example, {@code get} found no key, or {@code demo} lost a write. */
     public static final int ABSENT = 1;
 
-    /** The command was not understood. */
+    /** Invalid arguments. */
     public static final int USAGE = 2;
 
-    /** Stored bytes are damaged; the message names file and offset. */
+    /** Stored data is corrupt; the message names the file and offset. */
     public static final int DAMAGE = 3;
 
     /**
-     * The store cannot be used: there is none, or no such bucket in it, it is open elsewhere, the
-     * disk is full or fails, a newer release wrote it, its compressor is missing; or the output
-     * cannot be written.
+     * The store or the output is unusable: the store or bucket does not exist, the store is open
+     * elsewhere or was written by a newer release, a compressor is missing, or the disk is full or
+     * failing.
      */
     public static final int UNUSABLE = 4;
 
-    /** A file to be read in is missing or malformed. */
+    /** An input file is missing or malformed. */
     public static final int BAD_INPUT = 5;
 
-    /** A defect of this program. As in BSD's {@code sysexits.h}. */
+    /** A bug in this program; {@code EX_SOFTWARE} in BSD's {@code sysexits.h}. */
     public static final int DEFECT = 70;
 
-    /** Ended by Ctrl-C: 128 and the number of SIGINT, as a shell has it. */
+    /** Interrupted by Ctrl-C: 128 + SIGINT, as in a shell. */
     public static final int INTERRUPTED = 130;
 
-    /** Whoever read the output has gone: 128 and the number of SIGPIPE, as a shell has it. */
+    /** The reader of the output closed the pipe: 128 + SIGPIPE, as in a shell. */
     public static final int BROKEN_PIPE = 141;
 
     private ExitCodes() {}

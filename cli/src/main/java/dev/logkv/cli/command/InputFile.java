@@ -11,16 +11,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a command takes into a store: a file, or standard input.
+ * The input of a command: a file or standard input.
  *
- * @param path of the file, or {@value #STANDARD_INPUT}
+ * @param path the file, or {@value #STANDARD_INPUT}
  */
 public record InputFile(Path path) {
 
     private static final String STANDARD_INPUT = "-";
 
     /**
-     * Returns how much there is to read, or {@link ProgressBar#UNKNOWN}.
+     * Returns the size in bytes, or {@link ProgressBar#UNKNOWN}.
      *
      * @throws CommandFailure if there is no such file
      */
@@ -37,19 +37,19 @@ public record InputFile(Path path) {
         return Files.size(path);
     }
 
-    /** Begins to read. */
+    /** Opens the input. */
     public InputStream open(Streams streams) throws IOException {
         return isStandardInput() ? streams.in() : Files.newInputStream(path);
     }
 
-    /** Whether it is a file that can be read several times, not a pipe. */
+    /** Returns whether this is a regular file, which unlike a pipe can be read more than once. */
     public boolean isReadableAgain() {
         return !isStandardInput() && Files.isRegularFile(path);
     }
 
     /**
-     * Returns the files that a pattern like {@code *.csv} names, in the order of their names, where
-     * a shell has left that to the command; or this one if it is no pattern.
+     * Expands a glob like {@code *.csv} that the shell did not expand, in name order. Returns this
+     * file alone if it is no glob or nothing matches.
      */
     public List<InputFile> expand() throws IOException {
         Path name = path.getFileName();
@@ -76,7 +76,7 @@ public record InputFile(Path path) {
         return path.toString().equals(STANDARD_INPUT);
     }
 
-    /** Returns what messages call it. */
+    /** Returns the name to use in messages. */
     @Override
     public String toString() {
         return isStandardInput() ? "standard input" : path.toString();

@@ -8,12 +8,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Has long work say what it has done when Ctrl-C ends it. On the command line the JVM ends then,
- * and waits a moment for that; in the shell only the command ends. Closed when the work is over.
+ * Reports how far a long-running command got when Ctrl-C interrupts it. On the command line, a
+ * shutdown hook delays the exit briefly for this; in the shell, only the command ends. Close it
+ * when the work is done.
  */
 public final class InterruptReporter implements AutoCloseable {
 
-    /** Work that waits for its input does not see that it is to end. */
+    /** How long the hook waits. Work that is blocked on input does not notice the interruption. */
     private static final long PATIENCE_MILLIS = 1_000;
 
     private final Streams streams;
@@ -23,7 +24,9 @@ public final class InterruptReporter implements AutoCloseable {
     private final Thread atExit = Thread.ofPlatform().name("logkv-end").unstarted(this::end);
 
     /**
-     * @param state says what is done by now; called once, by any thread
+     * Registers the shutdown hook.
+     *
+     * @param state describes the progress so far; called at most once, by any thread
      */
     public InterruptReporter(Streams streams, Supplier<String> state) {
         this.streams = streams;
@@ -65,7 +68,7 @@ public final class InterruptReporter implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {
-            // the JVM is ending, and the hook runs
+            // the JVM is already shutting down
         }
     }
 }

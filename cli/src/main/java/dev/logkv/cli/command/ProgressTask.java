@@ -9,15 +9,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/** The reading of a whole store, with a progress bar for whoever watches. */
+/**
+ * Runs an engine operation that reports its progress in bytes, such as a backup or a verification,
+ * and shows a progress bar.
+ */
 public final class ProgressTask {
 
     private ProgressTask() {}
 
     /**
-     * Returns what the work returns.
+     * Runs the work and returns its result.
      *
-     * @param label what is being done, in a word
+     * @param label a one-word name for the progress bar
      */
     public static <T> T of(Streams streams, String label, Function<ProgressListener, T> work) {
         var result = new AtomicReference<T>();

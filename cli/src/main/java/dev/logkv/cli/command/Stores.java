@@ -3,10 +3,10 @@ package dev.logkv.cli.command;
 import dev.logkv.LogKV;
 import java.nio.file.Path;
 
-/** Where a command gets its store from: the disk, or the shell that has it open already. */
+/** The source of a command's store: the disk, or the shell, which already has it open. */
 public interface Stores {
 
-    /** Opens the store in a directory, and creates it when there is none. */
+    /** Opens the store in a directory, creating it if necessary. */
     Session open(Path directory);
 
     /**
@@ -17,7 +17,7 @@ public interface Stores {
     Session openExisting(Path directory);
 
     /**
-     * Opens the store in a directory to be read only, whoever else has it open.
+     * Opens the store in a directory read-only, even if another process has it open.
      *
      * @throws CommandFailure if there is none
      */
@@ -25,18 +25,18 @@ public interface Stores {
         return openExisting(directory);
     }
 
-    /** A store for the time of one command. */
+    /** Access to a store for the duration of one command. */
     interface Session extends AutoCloseable {
 
-        /** The store; valid until {@link #close}. */
+        /** Returns the store, which is valid until {@link #close}. */
         LogKV db();
 
-        /** Returns whether it was opened to be read only, so that nothing is going on in it. */
+        /** Returns whether the store was opened read-only, and so runs no background work. */
         default boolean isReadOnly() {
             return false;
         }
 
-        /** Gives the store back. */
+        /** Releases the store. */
         @Override
         void close();
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * A file, or a directory with all that is in it, that goes away, also when the process is told to
- * end.
+ * A temporary file or directory tree that is deleted on close, or by a shutdown hook if the process
+ * is terminated first.
  */
 public final class TemporaryPath implements AutoCloseable {
 
@@ -27,12 +27,12 @@ public final class TemporaryPath implements AutoCloseable {
         return new TemporaryPath(Files.createTempDirectory(prefix));
     }
 
-    /** Creates an empty file whose name begins with that of another, beside it. */
+    /** Creates an empty sibling of a file, named after it with a suffix and a random number. */
     public static TemporaryPath beside(Path other, String suffix) throws IOException {
         String random = Long.toHexString(ThreadLocalRandom.current().nextLong());
         var file = new TemporaryPath(other.resolveSibling(other.getFileName() + suffix + random));
         try {
-            Files.createFile(file.path); // after its end is seen to
+            Files.createFile(file.path); // only after the hook is registered
         } catch (IOException e) {
             file.removeHook();
             throw e;
@@ -54,7 +54,7 @@ public final class TemporaryPath implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The process is ending, and the hook runs.
+            // The JVM is already shutting down.
         }
     }
 

@@ -2,14 +2,14 @@ package dev.logkv.cli.console;
 
 import java.util.Locale;
 
-/** Figures as a person reads them. Always with a decimal point, whatever the locale. */
+/** Formats counts, sizes, rates and durations for people, independently of the locale. */
 public final class Humanize {
 
     private static final String[] UNITS = {"bytes", "KiB", "MiB", "GiB", "TiB"};
 
     private Humanize() {}
 
-    /** Returns a number with a comma at every thousand. */
+    /** Returns a number with commas as thousands separators. */
     public static String count(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
@@ -27,12 +27,12 @@ public final class Humanize {
                 : String.format(Locale.ROOT, "%,.1f %s", value, UNITS[unit]);
     }
 
-    /** Returns how often something happened in a second. */
+    /** Returns a rate per second. */
     public static String rate(long number, long nanos) {
         return count(Math.round(number * 1e9 / Math.max(1, nanos))) + "/s";
     }
 
-    /** Returns a short time with about three digits. */
+    /** Returns a short duration in microseconds, milliseconds or seconds. */
     public static String time(long nanos) {
         if (nanos < 100_000) {
             return String.format(Locale.ROOT, "%.2f us", nanos / 1e3);
@@ -43,7 +43,7 @@ public final class Humanize {
         return String.format(Locale.ROOT, "%.2f s", nanos / 1e9);
     }
 
-    /** Returns a time in whole seconds as minutes and seconds, or hours as well. */
+    /** Returns a duration as m:ss or h:mm:ss. */
     public static String clock(long seconds) {
         return seconds < 3600
                 ? String.format(Locale.ROOT, "%d:%02d", seconds / 60, seconds % 60)

@@ -1,6 +1,6 @@
 package dev.logkv.cli.console;
 
-/** The person at the terminal asked for the end of a command. */
+/** Thrown to end a command after the user has pressed Ctrl-C. */
 public final class Interruption extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

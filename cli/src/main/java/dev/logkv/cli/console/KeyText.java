@@ -9,11 +9,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes as a person writes and reads them: UTF-8 text, or hexadecimal digits.
+ * Converts between bytes and their command-line form: UTF-8 text or hexadecimal digits.
  *
- * <p>What is shown of text stays on one line and can be told apart: control characters, backslashes
- * and bytes that are no UTF-8 appear as {@code \t}, {@code \n}, {@code \r}, {@code \\} and {@code
- * \xNN}.
+ * <p>Displayed text is unambiguous and stays on one line: control characters, backslashes and
+ * invalid UTF-8 appear as {@code \t}, {@code \n}, {@code \r}, {@code \\} and {@code \xNN}.
  */
 public final class KeyText {
 
@@ -24,7 +23,7 @@ public final class KeyText {
     /**
      * Returns the bytes of an argument.
      *
-     * @throws IllegalArgumentException if it is not what it should be
+     * @throws IllegalArgumentException if it should be hexadecimal and is not
      */
     public static byte[] parse(String argument, boolean isHex) {
         if (!isHex) {
@@ -51,8 +50,8 @@ public final class KeyText {
     }
 
     /**
-     * Returns a message that may have keys and names in it, which could move the cursor of a
-     * terminal or begin a line of their own. Backslashes stay: many parts have been shown before.
+     * Escapes the control characters of a message, so that keys and names in it cannot move the
+     * cursor or fake a line. Backslashes are kept, because parts may already be escaped.
      */
     public static String onOneLine(String message) {
         if (message.chars().noneMatch(Character::isISOControl)) {
@@ -73,7 +72,7 @@ public final class KeyText {
         }
     }
 
-    /** Returns whether the bytes are text. */
+    /** Returns whether the bytes are valid UTF-8. */
     public static boolean isUtf8(byte[] bytes) {
         for (byte b : bytes) {
             if (b < 0) {
@@ -83,7 +82,7 @@ public final class KeyText {
         return true;
     }
 
-    /** Returns the bytes of text, or null when it has half a surrogate pair, which has none. */
+    /** Returns the UTF-8 bytes of text, or null if it has an unpaired surrogate. */
     public static byte @Nullable [] bytes(String text) {
         try {
             ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -115,7 +114,7 @@ public final class KeyText {
         return shown.toString();
     }
 
-    /** Bytes that are no text: what is ASCII stays readable. */
+    /** Escapes bytes that are not UTF-8, keeping ASCII readable. */
     private static String escapeBytes(byte[] bytes) {
         var shown = new StringBuilder();
         for (byte b : bytes) {

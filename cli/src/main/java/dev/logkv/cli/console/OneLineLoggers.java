@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes loggers that print warnings and errors on standard error, each on one line. */
 public final class OneLineLoggers extends System.LoggerFinder {
 
-    /** Made by the JDK, once, when the first logger is asked for. */
+    /** Called once by the JDK, when the first logger is requested. */
     public OneLineLoggers() {}
 
     @Override
@@ -52,7 +52,7 @@ public final class OneLineLoggers extends System.LoggerFinder {
                 @Nullable String format,
                 @Nullable Object... parameters) {
             if (isLoggable(level)) {
-                // a message without parameters comes with null for them
+                // parameters is null for a message that has none
                 print(
                         format == null || parameters == null || parameters.length == 0
                                 ? format

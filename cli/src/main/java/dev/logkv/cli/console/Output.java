@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.IntSupplier;
 
 /**
- * Standard output as bytes, buffered. A write that fails throws {@link OutputFailure}, which is
- * unchecked so that it passes through libraries as it is: nobody who reads a pipe that broke must
- * ever be told that all went well. What is written after that is dropped. For one thread.
+ * Buffered standard output. A failed write throws {@link OutputFailure}, which is unchecked so that
+ * libraries cannot swallow it and a command cannot report success after losing output. Later writes
+ * are dropped. Not thread-safe.
  */
 public final class Output extends OutputStream {
 
@@ -45,7 +45,7 @@ public final class Output extends OutputStream {
         }
     }
 
-    /** Writes text and the end of a line, in UTF-8. */
+    /** Writes text and a newline in UTF-8. */
     public void line(String text) {
         write(text.getBytes(StandardCharsets.UTF_8));
         write('\n');
@@ -64,9 +64,10 @@ public final class Output extends OutputStream {
     }
 
     /**
-     * Runs work that writes elsewhere, and returns what it returns. The other target stays open.
+     * Runs work with the output redirected to another stream, which stays open, and returns its
+     * result.
      *
-     * @throws OutputFailure if the other target could not take the last of it
+     * @throws OutputFailure if the final flush to the other stream fails
      */
     int sendTo(OutputStream other, IntSupplier work) {
         flush();

@@ -2,7 +2,7 @@ package dev.logkv.cli.console;
 
 import java.io.IOException;
 
-/** The output could not be written. */
+/** Thrown when standard output cannot be written. */
 public final class OutputFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -15,8 +15,8 @@ public final class OutputFailure extends RuntimeException {
     }
 
     /**
-     * Returns whether the reader of a pipe has gone, as {@code head} does when it has seen enough.
-     * Java tells it by the system's message alone.
+     * Returns whether the reader closed the pipe, as {@code head} does. Java exposes this only
+     * through the message of the exception.
      */
     public boolean isBrokenPipe() {
         return isBrokenPipe;

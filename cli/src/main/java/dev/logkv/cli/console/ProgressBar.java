@@ -6,18 +6,18 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * One line on the terminal that says how far long work has come, how fast it goes and how long it
- * will take; nothing at all when nobody watches. Closing it removes the line. For one thread.
+ * A one-line progress bar with rate and remaining time. It prints nothing unless standard error is
+ * a terminal, and closing it erases the line. Not thread-safe.
  */
 public final class ProgressBar implements AutoCloseable {
 
-    /** Total of work whose end is not known. */
+    /** The total when the amount of work is unknown. */
     public static final long UNKNOWN = -1;
 
     private static final int CELLS = 30;
     private static final long REDRAW_NANOS = 100_000_000;
 
-    /** More than this is a guess from a beginning too small to guess by. */
+    /** Longer estimates are hidden: they come from too small a sample. */
     private static final long SECONDS_LEFT_MAX = 100 * 3600;
 
     private static final String CLEAR_LINE = "\r\033[K";
@@ -33,7 +33,7 @@ public final class ProgressBar implements AutoCloseable {
     private boolean isVisible;
 
     /**
-     * Begins work on streams; see {@link #ProgressBar(PrintStream, boolean, String, long,
+     * Starts a bar on standard error; see {@link #ProgressBar(PrintStream, boolean, String, long,
      * LongFunction, LongSupplier)}.
      */
     public static ProgressBar on(
@@ -42,16 +42,18 @@ public final class ProgressBar implements AutoCloseable {
                 streams.err(), streams.isWatched(), label, total, unit, System::nanoTime);
     }
 
-    /** Returns a bar that is never seen. */
+    /** Returns a bar that prints nothing. */
     public static ProgressBar none() {
         return new ProgressBar(System.err, false, "", UNKNOWN, Long::toString, () -> 0);
     }
 
     /**
-     * @param label what is being done, in a word
-     * @param total how much there is to do, or {@link #UNKNOWN}
-     * @param unit words an amount of work
-     * @param nanoClock tells the time in nanoseconds
+     * Starts a bar.
+     *
+     * @param label a one-word name of the work
+     * @param total the amount of work, or {@link #UNKNOWN}
+     * @param unit formats an amount of work
+     * @param nanoClock the time in nanoseconds
      */
     ProgressBar(
             PrintStream terminal,
@@ -70,13 +72,16 @@ public final class ProgressBar implements AutoCloseable {
         drawn = started;
     }
 
-    /** Says how much is done by now, and how much there is to do, which shows during the work. */
+    /** Reports progress together with a total that only becomes known during the work. */
     public void update(long done, long total) {
         this.total = total;
         update(done);
     }
 
-    /** Says how much is done by now. Cheap enough for every record: it draws ten times a second. */
+    /**
+     * Reports progress. Cheap enough to call for every record: it redraws at most ten times a
+     * second.
+     */
     public void update(long done) {
         if (!isWatched) {
             return;
@@ -110,7 +115,7 @@ public final class ProgressBar implements AutoCloseable {
                 left > SECONDS_LEFT_MAX ? "" : "  " + Humanize.clock(Math.max(0, left)) + " left");
     }
 
-    /** Removes the line, so that what is printed next stands alone. */
+    /** Erases the line, so that later output starts on a clean one. */
     @Override
     public void close() {
         if (isVisible) {

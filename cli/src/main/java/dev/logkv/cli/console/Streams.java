@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
- * What a command reads and writes. Results go to {@link #out}, everything that is said about the
- * work to {@link #err}, both in UTF-8 whatever the locale.
+ * The standard streams of a command, and its Ctrl-C flag. Results go to {@link #out} and
+ * diagnostics to {@link #err}, both in UTF-8 regardless of the locale.
  */
 public final class Streams {
 
@@ -40,7 +40,7 @@ public final class Streams {
         this.errIsTerminal = errIsTerminal;
     }
 
-    /** Returns the streams of this process. Whether they are terminals is found out when asked. */
+    /** Returns the streams of this process. Terminals are detected lazily. */
     public static Streams ofProcess() {
         return new Streams(
                 System.in,
@@ -51,12 +51,12 @@ public final class Streams {
                 Terminals::isErrorTerminal);
     }
 
-    /** Returns streams that are no terminals. */
+    /** Returns streams that are not terminals. */
     public static Streams of(InputStream in, OutputStream out, OutputStream err) {
         return new Streams(in, new Output(out), text(err), () -> false, () -> false, () -> false);
     }
 
-    /** Returns these streams with another input, which is no terminal. */
+    /** Returns these streams with a different input, which is not a terminal. */
     public Streams withInput(InputStream input) {
         return new Streams(input, out, err, () -> false, outIsTerminal, errIsTerminal);
     }
@@ -70,20 +70,20 @@ public final class Streams {
         return in;
     }
 
-    /** Returns where results go. */
+    /** Returns the stream for results. */
     public Output out() {
         return out;
     }
 
-    /** Returns where everything goes that is no result. */
+    /** Returns the stream for diagnostics. */
     public PrintStream err() {
         return err;
     }
 
     /**
-     * Runs a command whose results go elsewhere, and returns its exit code.
+     * Runs a command with its results redirected, and returns its exit code.
      *
-     * @param isWatched whether somebody can watch what is said about the work
+     * @param isWatched whether progress bars may be shown meanwhile
      */
     public int sendTo(OutputStream target, boolean isWatched, IntSupplier command) {
         isSentElsewhere = true;
@@ -96,30 +96,30 @@ public final class Streams {
         }
     }
 
-    /** Says something about the work, on one line. Names and keys in it stay text. */
+    /** Prints a one-line diagnostic, with control characters escaped. */
     public void say(String message) {
         err.println("logkv: " + KeyText.onOneLine(message));
     }
 
-    /** Asks the command that runs to end. May be called by any thread. */
+    /** Asks the running command to stop. May be called by any thread. */
     public void interrupt() {
         isInterrupted = true;
     }
 
-    /** Forgets an interruption: the next command begins. */
+    /** Clears the interruption before the next command. */
     public void resume() {
         isInterrupted = false;
     }
 
-    /** Returns whether the command that runs was asked to end. */
+    /** Returns whether the running command was asked to stop. */
     public boolean isInterrupted() {
         return isInterrupted;
     }
 
     /**
-     * Called by long work again and again.
+     * Checks for an interruption; long-running work calls this regularly.
      *
-     * @throws Interruption if the command was asked to end
+     * @throws Interruption if the command was asked to stop
      */
     public void checkInterrupted() {
         if (isInterrupted) {
@@ -127,18 +127,18 @@ public final class Streams {
         }
     }
 
-    /** Whether a person types the input and sees the output. */
+    /** Returns whether both input and output are terminals. */
     public boolean isInteractive() {
         return inIsTerminal.getAsBoolean() && isOutTerminal();
     }
 
-    /** Whether results go to a terminal. */
+    /** Returns whether results go to a terminal. */
     public boolean isOutTerminal() {
         return !isSentElsewhere && outIsTerminal.getAsBoolean();
     }
 
     /**
-     * Whether colours may be used: on a terminal, unless NO_COLOR is set (https://no-color.org).
+     * Returns whether to use colours: on a terminal, unless NO_COLOR is set (https://no-color.org).
      */
     public boolean isColored() {
         String refused = System.getenv("NO_COLOR");
@@ -147,7 +147,7 @@ public final class Streams {
                 && isOutTerminal();
     }
 
-    /** Whether somebody watches what is said about the work. */
+    /** Returns whether standard error is a terminal that can show progress. */
     public boolean isWatched() {
         return !isHidden && !"dumb".equals(System.getenv("TERM")) && errIsTerminal.getAsBoolean();
     }

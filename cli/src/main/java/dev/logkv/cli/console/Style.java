@@ -1,6 +1,6 @@
 package dev.logkv.cli.console;
 
-/** A little colour, or none. */
+/** Text styling with ANSI escape codes, or none. */
 public enum Style {
     PLAIN,
     COLORED;
@@ -18,12 +18,12 @@ public enum Style {
         return wrap("2", text);
     }
 
-    /** Marks what is as it should be. */
+    /** Marks a success. */
     public String good(String text) {
         return wrap("32", text);
     }
 
-    /** Marks what is not. */
+    /** Marks a failure. */
     public String bad(String text) {
         return wrap("1;31", text);
     }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Text in columns: the first to the left, figures to the right, as wide as the widest cell. Built
- * row by row, then rendered. For one thread.
+ * A text table whose leading columns are left-aligned and whose others are right-aligned. Built row
+ * by row, then rendered. Not thread-safe.
  */
 public final class Table {
 

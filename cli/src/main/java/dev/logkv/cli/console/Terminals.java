@@ -6,8 +6,8 @@ import org.jline.terminal.spi.SystemStream;
 import org.jline.terminal.spi.TerminalProvider;
 
 /**
- * Tells whether a standard stream is a terminal. {@link System#console} knows this only of input
- * and output together, and a progress bar must not depend on where the input comes from.
+ * Detects whether each standard stream is a terminal. {@link System#console} covers only input and
+ * output together, but a progress bar must not depend on where the input comes from.
  */
 final class Terminals {
 
@@ -29,7 +29,7 @@ final class Terminals {
         try {
             return TerminalProvider.load(TerminalBuilder.PROP_PROVIDER_FFM).isSystemStream(stream);
         } catch (IOException | RuntimeException | LinkageError e) {
-            return false; // native access is not enabled: write as to a file
+            return false; // native access is not enabled: assume a file
         }
     }
 }

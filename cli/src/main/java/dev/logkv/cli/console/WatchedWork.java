@@ -7,22 +7,22 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One long call, on a thread of its own, so that the thread that waits for it can say how far it
- * has come, and can give up waiting when the person at the terminal asks.
+ * Runs a blocking call on its own thread, so that the calling thread can show progress and stop
+ * waiting on Ctrl-C.
  */
 public final class WatchedWork {
 
-    /** How often somebody looks, in milliseconds: as often as a {@link ProgressBar} is drawn. */
+    /** The polling interval, which matches the redraw interval of {@link ProgressBar}. */
     private static final long LOOK_MILLIS = 100;
 
     private WatchedWork() {}
 
     /**
-     * Returns when the work is done; throws what it threw.
+     * Waits for the work, and rethrows its exception.
      *
-     * @param name of the thread
-     * @param look called now and then while the work is under way, on the calling thread
-     * @throws Interruption if the command was asked to end; the work itself goes on
+     * @param name the name of the thread
+     * @param look called periodically on the calling thread while the work runs
+     * @throws Interruption if the command was asked to stop; the work continues in the background
      */
     public static void run(Streams streams, String name, Runnable work, Runnable look) {
         streams.checkInterrupted();
@@ -48,7 +48,7 @@ public final class WatchedWork {
         }
     }
 
-    /** Returns what the work threw, which can be nothing checked. */
+    /** Unwraps the exception of the work, which cannot be a checked one. */
     private static RuntimeException failure(ExecutionException e) {
         if (e.getCause() instanceof Error error) {
             throw error;

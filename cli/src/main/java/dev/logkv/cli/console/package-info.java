@@ -1,4 +1,4 @@
-/** What a person sees: the standard streams, tables, figures, progress. */
+/** Terminal I/O: the standard streams, tables, number formatting and progress bars. */
 @NullMarked
 package dev.logkv.cli.console;
 

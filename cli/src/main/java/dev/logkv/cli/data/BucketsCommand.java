@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** Lists the buckets. */
+/** The {@code buckets} command: lists buckets and their entry counts. */
 @Command(
         name = "buckets",
         header = "List the buckets and their entry counts.",
@@ -32,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
         })
 public final class BucketsCommand implements Callable<Integer> {
 
-    /** Name of the option; scripts in the shell have it set. */
+    /** The name of the option. Shell scripts set it by default. */
     public static final String NAMES = "--names";
 
     @ParentCommand private CommandContext context;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Replaces a value if it is the expected one. */
+/** The {@code cas} command: an atomic compare-and-set of one key. */
 @Command(
         name = "cas",
         header = "Compare and set: replace a value if it is the expected one.",
@@ -36,14 +36,14 @@ import picocli.CommandLine.ParentCommand;
         })
 public final class CasCommand implements Callable<Integer> {
 
-    /** What must be there. */
+    /** The expected state of the key; exactly one option is required. */
     private static final class Expected {
 
         @Option(names = "--expect", paramLabel = "VALUE", description = "Expected current value.")
         private @Nullable String value;
 
         @Option(names = "--absent", description = "The key must not exist.")
-        @SuppressWarnings("UnusedVariable") // picocli sees that it or the other one is there
+        @SuppressWarnings("UnusedVariable") // picocli enforces that one of the two is given
         private boolean absent;
     }
 

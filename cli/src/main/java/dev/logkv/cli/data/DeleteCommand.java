@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Removes keys, or a range of them. */
+/** The {@code delete} command: deletes keys atomically, or a key range. */
 @Command(
         name = "delete",
         header = "Remove keys or a range of keys.",
@@ -95,7 +95,9 @@ public final class DeleteCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns what to remove; everything only where that was said, and not by an empty bound. */
+    /**
+     * Returns the range to delete. Only {@code --all} may select every key; an empty bound may not.
+     */
     private Range range() {
         Range range = bounds.range(hex.isSet());
         if (!all && KeyBounds.excludeNothing(range)) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Removes a bucket. */
+/** The {@code drop} command: removes a bucket and its entries. */
 @Command(
         name = "drop",
         header = "Remove a bucket and everything in it.",

@@ -7,12 +7,12 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Streams;
 
 /**
- * How many entries a range has: counted where these are few or somebody wants to know, otherwise
- * estimated, which takes no time.
+ * The number of entries in a range: exact for small ranges or on request, otherwise a cheap
+ * estimate.
  */
 record EntryCount(long number, boolean isExact) {
 
-    /** So many are counted in an instant. */
+    /** Ranges of up to this many entries are counted exactly. */
     private static final long COUNTED_MAX = 1_000;
 
     static EntryCount of(Bucket bucket, Range range) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Prints one value. */
+/** The {@code get} command: prints the value of one key, or its time to live. */
 @Command(
         name = "get",
         header = "Print the value of a key.",

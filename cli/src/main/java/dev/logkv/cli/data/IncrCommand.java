@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Adds to a counter. */
+/** The {@code incr} command: atomically adds to a decimal or binary counter. */
 @Command(
         name = "incr",
         header = "Add a number to a counter and print the result.",
@@ -39,7 +39,7 @@ import picocli.CommandLine.ParentCommand;
         })
 public final class IncrCommand implements Callable<Integer> {
 
-    /** One form for each number, so that the text of a counter is what others expect. */
+    /** Canonical decimal form only: no plus sign and no leading zeros. */
     private static final Pattern DECIMAL = Pattern.compile("0|-?[1-9][0-9]{0,18}");
 
     @ParentCommand private CommandContext context;

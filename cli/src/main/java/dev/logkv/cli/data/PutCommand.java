@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Stores one value. */
+/** The {@code put} command: stores one value. */
 @Command(
         name = "put",
         header = "Store a value under a key.",
@@ -74,7 +74,7 @@ public final class PutCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** One byte above the limit is enough for the store to refuse it. */
+    /** Reads at most one byte more than the limit, which is enough for the store to reject it. */
     private byte[] valueBytes() throws IOException {
         return value.equals(STANDARD_INPUT)
                 ? context.streams().in().readNBytes(LogKV.VALUE_BYTES_MAX + 1)

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** Prints a range of entries. */
+/** The {@code scan} command: prints a key range. */
 @Command(
         name = "scan",
         header = "Print a range of entries.",

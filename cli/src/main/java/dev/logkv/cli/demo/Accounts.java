@@ -10,14 +10,14 @@ import dev.logkv.Transaction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Accounts whose money only moves from one to another, so that its sum stays the same: this is how
- * an application would use transactions. For any number of threads.
+ * Bank accounts with transfers in transactions, so that the total never changes. An example of how
+ * an application uses transactions. Thread-safe.
  */
 final class Accounts {
 
     static final int COUNT = 10;
 
-    /** What all accounts have together, at any time. */
+    /** The invariant total of all accounts. */
     static final long SUM = 10_000;
 
     private final LogKV db;
@@ -29,10 +29,10 @@ final class Accounts {
     }
 
     /**
-     * What an account has, or all of them together.
+     * The balance of one account, or the total of all.
      *
-     * @param money in units
-     * @param transfers that have changed an account: each counts for both of its accounts
+     * @param money in whole units
+     * @param transfers the number of transfers; each counts for both of its accounts
      */
     record Balance(long money, long transfers) {
 
@@ -61,7 +61,7 @@ final class Accounts {
                 });
     }
 
-    /** Moves money, unless the payer has too little, and returns whether it did. */
+    /** Transfers money, and returns false if the payer has too little. */
     boolean move(int payer, int payee, long money) {
         return db.transact(
                 transaction -> {
@@ -84,7 +84,7 @@ final class Accounts {
         return Integer.toString(number).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns what all accounts have together. */
+    /** Returns the total of all accounts. */
     Balance total() {
         long money = 0;
         long transfers = 0;

@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Runs the demo and prints what it sees, section by section. Each write is the next trade of one
- * endless feed, so that at any time the store must hold exactly the first so many of them. For one
- * thread.
+ * Runs the demo and prints its results section by section. Every write is the next trade of one
+ * endless feed, so the store must always hold exactly a prefix of that feed. Not thread-safe.
  */
 public final class Demo {
 
@@ -31,7 +30,7 @@ public final class Demo {
     private static final int SAMPLE_KEYS = 100_000;
     private static final int KILLS = 3;
 
-    /** A writer is killed after a tenth of the trades, at least so many, or up to twice that. */
+    /** A writer is killed after one to two times a tenth of the trades, or of this minimum. */
     private static final int KILLED_TRADES_MIN = 5_000;
 
     private static final int KILLED_SHARE = 10;
@@ -48,9 +47,11 @@ public final class Demo {
     private long written;
 
     /**
-     * @param directory empty, for the store
-     * @param count how many trades are written before the reads and the kills
-     * @param seed decides what is read and when a writer is killed
+     * Creates a demo.
+     *
+     * @param directory an empty directory for the store
+     * @param count the number of trades to write before the reads and the kills
+     * @param seed determines what is read and when a writer is killed
      */
     public Demo(Path directory, FeedSource source, int count, long seed, Output out, Style style) {
         this.directory = directory;
@@ -61,7 +62,7 @@ public final class Demo {
         random = new Random(seed);
     }
 
-    /** Runs all of it and returns whether the store kept every promise. */
+    /** Runs the demo and returns whether all checks passed. */
     public boolean run() throws IOException {
         try (var copy = new FollowingCopy()) {
             return run(copy);
@@ -126,7 +127,7 @@ public final class Demo {
         written++;
         if (sampleKeys.size() < SAMPLE_KEYS) {
             sampleKeys.add(trade.key());
-        } else if (random.nextLong(written) < SAMPLE_KEYS) { // each trade with the same chance
+        } else if (random.nextLong(written) < SAMPLE_KEYS) { // reservoir sampling
             sampleKeys.set(random.nextInt(SAMPLE_KEYS), trade.key());
         }
     }
@@ -190,8 +191,8 @@ public final class Demo {
     }
 
     /**
-     * Has writers killed, and looks each time for every trade since the beginning, and whether the
-     * accounts still have all their money.
+     * Kills writer processes, and after each kill checks every trade since the start and the total
+     * of the accounts.
      */
     private boolean kill(FollowingCopy copy) throws IOException {
         section("kill -9: another process is killed while it writes");

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** Shows what a store does, on a feed of market trades. */
+/** The {@code demo} command: parses its options and runs {@link Demo}. */
 @Command(
         name = "demo",
         header = "Run a demo on a feed of market trades.",

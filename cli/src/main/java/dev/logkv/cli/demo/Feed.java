@@ -3,8 +3,8 @@ package dev.logkv.cli.demo;
 import java.util.List;
 
 /**
- * An endless row of trades, the same each time it is begun: two processes that begin the same feed
- * see the same trades. For one thread.
+ * An endless, deterministic sequence of trades: two processes that start the same feed see the same
+ * trades. Not thread-safe.
  */
 public interface Feed {
 
@@ -14,7 +14,7 @@ public interface Feed {
     /** Returns all symbols that occur. */
     List<String> symbols();
 
-    /** Passes over trades. */
+    /** Skips trades. */
     default void skip(long trades) {
         for (long i = 0; i < trades; i++) {
             next();

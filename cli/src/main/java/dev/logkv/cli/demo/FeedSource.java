@@ -4,10 +4,10 @@ import dev.logkv.cli.console.Humanize;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Where a feed comes from; can be passed to another process as text. */
+/** A description of a {@link Feed} that can be passed to another process as an argument. */
 public sealed interface FeedSource {
 
-    /** Trades made up from a seed. */
+    /** Trades generated from a seed. */
     record Simulated(long seed) implements FeedSource {
 
         @Override
@@ -32,14 +32,14 @@ public sealed interface FeedSource {
     }
 
     /**
-     * Trades of a file.
+     * Trades read from a file.
      *
-     * @param file the file
-     * @param usualCount how many it holds
+     * @param file a CSV file
+     * @param usualCount the number of trades in it
      */
     record FromFile(Path file, int usualCount) implements FeedSource {
 
-        /** Returns a source of the trades in a file, after a look whether they are good. */
+        /** Validates a file and returns a source of its trades. */
         public static FromFile read(Path file) throws IOException {
             return new FromFile(file, TradeFile.read(file).size());
         }
@@ -64,16 +64,16 @@ public sealed interface FeedSource {
     /** Returns the feed from its first trade. */
     Feed begin() throws IOException;
 
-    /** Returns how many trades make a good demo. */
+    /** Returns the default number of trades for the demo. */
     int usualCount();
 
-    /** Says what the feed is. */
+    /** Describes the feed for the user. */
     String description();
 
     /** Returns this source as an argument of a command. */
     String toArgument();
 
-    /** Returns the source of {@link #toArgument}. */
+    /** Parses the result of {@link #toArgument}. */
     static FeedSource ofArgument(String argument) throws IOException {
         String rest = argument.substring(argument.indexOf(':') + 1);
         return argument.startsWith("seed:")

@@ -13,18 +13,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The process that is killed: writes a feed into a store, and says on standard output after each
- * trade how many are acknowledged. Meanwhile other threads move money between {@link Accounts}. It
- * writes until it is killed, or until nobody listens.
+ * The child process that the demo kills. It writes a feed into a store, and prints the number of
+ * acknowledged trades after each one. Other threads transfer money between {@link Accounts}
+ * meanwhile. It runs until it is killed or its output is closed.
  *
- * <p>Arguments: directory, feed, how many trades to pass over.
+ * <p>Arguments: the directory, the feed, and the number of trades to skip.
  */
 final class FeedWriter {
 
     /** How many threads move money. */
     static final int MOVERS = 4;
 
-    /** Between two transfers of a thread, in nanoseconds: the trades need the processor, too. */
+    /** The pause between two transfers of a thread, which leaves CPU time for the trades. */
     private static final long PAUSE_NANOS = 1_000_000;
 
     private static final int MONEY_MAX = 100;
@@ -35,7 +35,7 @@ final class FeedWriter {
         Feed feed = FeedSource.ofArgument(args[1]).begin();
         feed.skip(Long.parseLong(args[2]));
         try (LogKV db = LogKV.open(Path.of(args[0]));
-                // Not buffered: what is said here was acknowledged, whatever happens next.
+                // Unbuffered, so that no acknowledgement is lost in the kill.
                 OutputStream acknowledgements = new FileOutputStream(FileDescriptor.out)) {
             var accounts = new Accounts(db);
             for (int i = 0; i < MOVERS; i++) {
@@ -58,7 +58,7 @@ final class FeedWriter {
                         random.nextInt(Accounts.COUNT),
                         random.nextInt(MONEY_MAX));
             } catch (LogKVException.Conflict e) {
-                // Others were faster every time. Nothing was moved, and the next transfer follows.
+                // Every retry conflicted. Nothing was transferred; continue with the next transfer.
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A copy of a store, in memory, that is kept in step by nothing but its change feed. */
+/** An in-memory replica of a store, maintained only through its change feed. */
 final class FollowingCopy implements AutoCloseable {
 
     private static final String FEED = "demo";
@@ -22,7 +22,7 @@ final class FollowingCopy implements AutoCloseable {
     private final LogKV copy = LogKV.inMemory();
     private long batches;
 
-    /** Brings everything into the copy that was written since the last time. */
+    /** Applies all changes since the last call. */
     void follow(LogKV db) {
         try (ChangeFeed feed = db.changes(FEED, FeedStart.snapshot())) {
             Snapshot snapshot = feed.snapshot();
@@ -79,7 +79,7 @@ final class FollowingCopy implements AutoCloseable {
         return entries;
     }
 
-    /** Returns how many batches were followed. */
+    /** Returns the number of batches applied. */
     long batches() {
         return batches;
     }

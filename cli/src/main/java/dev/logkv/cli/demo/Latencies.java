@@ -2,7 +2,7 @@ package dev.logkv.cli.demo;
 
 import java.util.Arrays;
 
-/** How long each of a number of operations took. All are kept, so the percentiles are exact. */
+/** Records the latency of each operation. All samples are kept, so percentiles are exact. */
 final class Latencies {
 
     private final long[] nanos;
@@ -13,7 +13,7 @@ final class Latencies {
         nanos = new long[capacity];
     }
 
-    /** Does something and notes how long it took. */
+    /** Runs an operation and records its latency. */
     void measure(Runnable operation) {
         long started = System.nanoTime();
         operation.run();
@@ -34,7 +34,7 @@ final class Latencies {
         return Arrays.stream(nanos, 0, count).sum();
     }
 
-    /** Returns the time that so many of a thousand operations did not exceed; 0 when none was. */
+    /** Returns a quantile, given in thousandths, or 0 if there are no samples. */
     long perThousand(int share) {
         if (!isSorted) {
             Arrays.sort(nanos, 0, count);

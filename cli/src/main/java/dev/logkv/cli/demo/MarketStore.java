@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Trades and prices in a store: this is how an application would use LogKV. */
+/** Stores trades and latest prices in two buckets. An example of how an application uses LogKV. */
 final class MarketStore {
 
     private final LogKV db;
@@ -62,7 +62,7 @@ final class MarketStore {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Walks over all trades and returns how many there are. */
+    /** Counts all trades with a scan. */
     long countTrades() {
         long count = 0;
         try (Cursor cursor = trades.scan(Range.all())) {

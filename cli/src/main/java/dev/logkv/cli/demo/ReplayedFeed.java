@@ -3,7 +3,7 @@ package dev.logkv.cli.demo;
 import java.util.List;
 
 /**
- * Given trades, over and over: each time later and with higher numbers, so that no key comes twice.
+ * Repeats a list of trades endlessly, shifting times and IDs on each lap so that no key repeats.
  */
 final class ReplayedFeed implements Feed {
 
@@ -13,9 +13,7 @@ final class ReplayedFeed implements Feed {
     private int index;
     private long lap;
 
-    /**
-     * @param trades at least one; their ids differ
-     */
+    /** Takes at least one trade; the IDs must be distinct. */
     ReplayedFeed(List<Trade> trades) {
         this.trades = trades;
         var times = trades.stream().mapToLong(Trade::timestampMillis).summaryStatistics();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Trades that never happened: the price of each symbol is a geometric random walk. Everything
- * follows from the seed, by {@link Random}, whose numbers are specified.
+ * Synthetic trades whose prices follow a geometric random walk. The seed determines them on every
+ * JVM, because the algorithm of {@link Random} is specified.
  */
 final class SimulatedFeed implements Feed {
 
@@ -53,7 +53,7 @@ final class SimulatedFeed implements Feed {
                 rounded(amount, AMOUNT_DIGITS));
     }
 
-    /** Rounds to digits after the point, without the detour over text. */
+    /** Rounds to a number of decimals without converting to text. */
     private static BigDecimal rounded(double value, int digits) {
         return BigDecimal.valueOf(Math.round(value * StrictMath.pow(10, digits)), digits);
     }

@@ -26,10 +26,7 @@ public record Trade(
 
     private static final int ID_DIGITS = 12;
 
-    /**
-     * Returns the key {@code symbol/time/id}, whose numbers have leading zeros: so the order of the
-     * bytes is that of the time.
-     */
+    /** Returns the key {@code symbol/time/id}, zero-padded so that a symbol's keys sort by time. */
     byte[] key() {
         var key = new StringBuilder(symbol.length() + TIME_DIGITS + ID_DIGITS + 2);
         key.append(symbol).append('/');
@@ -44,7 +41,7 @@ public record Trade(
         target.repeat('0', Math.max(0, digits - text.length())).append(text);
     }
 
-    /** Returns the bounds of all keys of a symbol. */
+    /** Returns the prefix of all keys of a symbol. */
     static byte[] keyPrefix(String symbol) {
         return (symbol + '/').getBytes(StandardCharsets.UTF_8);
     }

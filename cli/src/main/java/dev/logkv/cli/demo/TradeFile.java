@@ -23,9 +23,9 @@ final class TradeFile {
     private TradeFile() {}
 
     /**
-     * Returns all trades, in their order.
+     * Returns all trades in file order.
      *
-     * @throws CommandFailure if there are none, or the file is not what it should be
+     * @throws CommandFailure if the file is missing, malformed or has no trades
      */
     static List<Trade> read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {

@@ -6,24 +6,24 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a store holds after a crash, compared with the feed that was written to it.
+ * The result of comparing a store after a crash with the feed that was written to it.
  *
- * @param found how many trades are there, from the first one on without a gap
- * @param missing acknowledged trades that are not there
- * @param damaged trades whose value is not what was written
- * @param afterGap trades that are there although an earlier one is not
+ * @param found the length of the prefix of the feed that is present
+ * @param missing acknowledged trades that are absent
+ * @param damaged trades with a wrong value
+ * @param afterGap trades that are present although an earlier one is not
  * @param wrongPrices symbols whose latest price is not that of their last trade
  */
 record Verdict(long found, long missing, long damaged, long afterGap, long wrongPrices) {
 
-    /** How far behind the last trade to look for one that should not be there. */
+    /** How far past the last trade to search for unexpected ones. */
     private static final int LOOK_AHEAD = 10_000;
 
     /**
-     * Looks every trade up.
+     * Looks up every trade.
      *
-     * @param feed at its first trade
-     * @param acknowledged how many trades were acknowledged
+     * @param feed positioned at its first trade
+     * @param acknowledged the number of acknowledged trades
      */
     static Verdict of(LogKV db, Feed feed, long acknowledged) {
         var market = new MarketStore(db);
@@ -60,7 +60,9 @@ record Verdict(long found, long missing, long damaged, long afterGap, long wrong
         return new Verdict(found, missing, damaged, afterGap, wrongPrices);
     }
 
-    /** Returns whether the store is exactly a beginning of the feed, with all that was promised. */
+    /**
+     * Returns whether the store holds exactly a prefix of the feed, with every acknowledged trade.
+     */
     boolean isGood() {
         return missing == 0 && damaged == 0 && afterGap == 0 && wrongPrices == 0;
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM that runs {@link FeedWriter}, and its violent end. */
+/** Starts {@link FeedWriter} in a child JVM, and kills it. */
 final class WriterProcess {
 
-    /** A writer that is not there by then has failed. */
+    /** The timeout for the writer to reach its target. */
     private static final int SECONDS_MAX = 60;
 
     private final Process process;
@@ -42,11 +42,10 @@ final class WriterProcess {
     }
 
     /**
-     * Waits until so many writes are acknowledged and then kills the writer with SIGKILL, in the
-     * middle of whatever it does.
+     * Waits for a number of acknowledgements, and then kills the writer with SIGKILL.
      *
-     * @return how many writes it had acknowledged when it died
-     * @throws IOException if it ended before, by itself
+     * @return the number of writes that it had acknowledged when it died
+     * @throws IOException if it exited earlier
      */
     long killAfter(long acknowledgements) throws IOException {
         process.onExit()
@@ -65,8 +64,8 @@ final class WriterProcess {
                 number = 0;
                 if (last >= acknowledgements && !isKilled) {
                     isKilled = true;
-                    // SIGKILL. Not by the process itself, which would close the pipe: what the
-                    // writer had said before it died is still in there and counts.
+                    // SIGKILL through the handle. Process.destroyForcibly would close the pipe,
+                    // which still holds acknowledgements that count.
                     process.toHandle().destroyForcibly();
                 }
             }

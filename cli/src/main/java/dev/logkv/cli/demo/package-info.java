@@ -1,6 +1,6 @@
 /**
- * The demo: a feed of market trades is written, read, and survives a process that is killed while
- * it writes.
+ * The {@code demo} command: writes and reads a feed of market trades, kills a writer process, and
+ * checks that no acknowledged write was lost.
  */
 @NullMarked
 package dev.logkv.cli.demo;

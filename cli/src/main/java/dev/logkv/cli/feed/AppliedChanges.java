@@ -14,12 +14,13 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a store has the changes of another one. It is stored together with each batch, so that a
- * batch that comes again does nothing, and none can be missing.
+ * The replication state of a copy: the source store and the last batch applied from it. The state
+ * is written atomically with each batch, so repeated batches are ignored and gaps are detected. Not
+ * thread-safe.
  */
 public final class AppliedChanges {
 
-    /** The bucket that has it. */
+    /** The bucket that stores the state. */
     public static final String BUCKET = ".applied";
 
     private static final byte[] KEY = "sequence".getBytes(StandardCharsets.UTF_8);
@@ -33,24 +34,27 @@ public final class AppliedChanges {
 
     private final LogKV db;
 
-    /** Whether there was such a place before, and not only entries of somebody else. */
+    /** Whether the store has replication state, as opposed to only unrelated data. */
     private boolean isCopy;
 
     private long sequence;
 
-    /** The other store; null if it is not known. */
+    /** The ID of the store that this one copies, or null if unknown. */
     private @Nullable String store;
 
-    /** Which store the changes come from that are being read, once a line has said so. */
+    /** The ID of the store that the current input comes from, once a commit line has named it. */
     private @Nullable String source;
 
-    /** Of the last batch, if that came with one. */
+    /** The feed position of the last batch, if it had one. */
     private @Nullable FeedPosition position;
 
-    /** What the copy has only a part of, or null. */
+    /** The snapshot or bulk load that is only partly applied, or null. */
     private @Nullable String partial;
 
-    /** Whether this input has begun a snapshot. One of a store at sequence number 0 ends with 0. */
+    /**
+     * Whether this input has begun a snapshot. Needed because the snapshot of a store at sequence
+     * number 0 ends with commit 0.
+     */
     private boolean hasBegunSnapshot;
 
     /** Whether the next commit line ends an export, and is not recorded. */
@@ -73,7 +77,7 @@ public final class AppliedChanges {
         return value == null ? null : new String(value, StandardCharsets.UTF_8);
     }
 
-    /** Returns why a snapshot of a store is only a part of the store that it copies, or null. */
+    /** Returns a message if the snapshot is of an incomplete copy, otherwise null. */
     private static @Nullable String incompleteness(LogKV db, Snapshot snapshot) {
         Bucket bucket = db.findBucket(BUCKET);
         byte @Nullable [] partial = bucket == null ? null : snapshot.get(bucket, PARTIAL_KEY);
@@ -84,9 +88,9 @@ public final class AppliedChanges {
     }
 
     /**
-     * Refuses to pass on an incomplete copy, which would look complete without {@link #BUCKET}.
+     * Refuses to export an incomplete copy, which would look complete without {@link #BUCKET}.
      *
-     * @throws CommandFailure if the snapshot is of one
+     * @throws CommandFailure if the snapshot is of an incomplete copy
      */
     public static void checkComplete(LogKV db, Snapshot snapshot) {
         String problem = incompleteness(db, snapshot);
@@ -114,7 +118,7 @@ public final class AppliedChanges {
         return sequence == 0 ? FeedStartConverter.ALL : Long.toString(sequence);
     }
 
-    /** Returns why the copy is in no state that the other store ever had, or null. */
+    /** Returns a message if the copy is in a state that the source never had, otherwise null. */
     @Nullable String incompleteness() {
         return partial == null
                 ? null
@@ -126,10 +130,10 @@ public final class AppliedChanges {
     }
 
     /**
-     * Returns whether a batch is not here yet.
+     * Returns whether a batch has not been applied yet.
      *
-     * @throws BadRecordException if others are missing before it, or it comes from another store
-     *     than those that are here
+     * @throws BadRecordException if earlier batches are missing, or the batch comes from a
+     *     different store than the earlier ones
      */
     boolean isNew(BatchLine.Commit commit, String place) throws BadRecordException {
         source = commit.store() == null ? source : commit.store();
@@ -181,7 +185,10 @@ public final class AppliedChanges {
                 && (position == null || position.compareTo(start) < 0);
     }
 
-    /** Adds to a batch how far the store is after it. If writing that fails, discard this. */
+    /**
+     * Adds the updated replication state to a batch. If writing the batch fails, this object must
+     * be discarded.
+     */
     public void add(BatchLine.Commit commit, Batch batch) {
         if (isDetaching) {
             isDetaching = false;
@@ -212,9 +219,9 @@ public final class AppliedChanges {
     }
 
     /**
-     * Checks that what is here may be replaced by another store.
+     * Checks that a snapshot may replace the contents of the store.
      *
-     * @throws IllegalArgumentException if it comes from no other store
+     * @throws IllegalArgumentException if the store has data and is not a copy
      */
     void checkReplaceable() {
         if (!isCopy && (db.first() != null || !db.bucketNames().isEmpty())) {

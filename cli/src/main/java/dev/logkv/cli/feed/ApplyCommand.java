@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Keeps a store in step with another one. */
+/** The {@code apply} command: replicates a change feed, or loads a full export, into a store. */
 @Command(
         name = "apply",
         header = "Replicate the changes of another store into this one.",
@@ -74,7 +74,7 @@ public final class ApplyCommand implements Callable<Integer> {
                         quiet.isSet());
     }
 
-    /** Returns where the changes go on that this store lacks. */
+    /** Returns the value of {@code changes --from} that resumes this copy. */
     private String place() {
         if (!DiskStores.holdsStore(store.directory())) {
             return FeedStartConverter.ALL;

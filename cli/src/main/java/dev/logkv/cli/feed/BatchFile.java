@@ -17,7 +17,10 @@ import java.io.UncheckedIOException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A file with batches of operations, and how it gets into a store. */
+/**
+ * Applies a file of batches to a store, with progress and error reporting. Shared by {@code write}
+ * and {@code apply}.
+ */
 final class BatchFile {
 
     private final Streams streams;
@@ -29,11 +32,11 @@ final class BatchFile {
     }
 
     /**
-     * Stores all batches, says so, and returns the exit code.
+     * Applies all batches, prints a summary, and returns the exit code.
      *
-     * @param store opened when the file could be
-     * @param writers makes who writes them to the store
-     * @param isQuiet whether nothing is said
+     * @param store opens the store; called only after the file was opened
+     * @param writers creates the writer for the open store
+     * @param isQuiet whether to omit the summary
      */
     int store(Supplier<Stores.Session> store, Function<LogKV, BatchWriter> writers, boolean isQuiet)
             throws IOException {
@@ -70,7 +73,8 @@ final class BatchFile {
                     });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (BadRecordException | IllegalArgumentException e) { // the latter: a batch too large
+        } catch (BadRecordException
+                | IllegalArgumentException e) { // IllegalArgumentException: the batch is too large
             String message =
                     "%s: %s; its batch was not stored; batches stored before it: %s"
                             .formatted(file, e.getMessage(), Humanize.count(writer.batches()));

@@ -13,18 +13,21 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the batches of a file, each whole or not at all. For one thread, and one file. */
+/**
+ * Collects the lines of a batch file into batches, and writes each atomically. Handles one file.
+ * Not thread-safe.
+ */
 final class BatchWriter {
 
     private final LogKV db;
     private final Durability durability;
 
-    /** How far this store has the changes of another one, or null if they come from none. */
+    /** The replication state, or null if the batches do not come from a change feed. */
     private final @Nullable AppliedChanges applied;
 
     private final List<Change> changes = new ArrayList<>();
 
-    /** What must be alone in its batch. */
+    /** A pending operation that must be alone in its batch. */
     private @Nullable BatchLine alone;
 
     private boolean hasRead;
@@ -32,8 +35,9 @@ final class BatchWriter {
     private final AtomicLong batches = new AtomicLong();
 
     /**
-     * @param applied how far the store has the changes of another one, or null if these come from
-     *     none
+     * Creates a writer.
+     *
+     * @param applied the replication state, or null if the batches do not come from a change feed
      */
     BatchWriter(LogKV db, Durability durability, @Nullable AppliedChanges applied) {
         this.db = db;
@@ -42,12 +46,12 @@ final class BatchWriter {
     }
 
     /**
-     * Applies all batches. What is left at the end of the file is one, too, unless it comes from
-     * another store: then the rest of it may be missing.
+     * Applies all batches. Operations after the last commit line form a batch too, except when
+     * replicating, where that batch may be truncated.
      *
-     * @param onLine is called after each line that was read
-     * @throws BadRecordException if a line is malformed; nothing of its batch was applied, but all
-     *     batches before it
+     * @param onLine called after each line is read
+     * @throws BadRecordException if a line is malformed; its batch was not applied, but all earlier
+     *     ones were
      */
     void run(BatchReader lines, Runnable onLine) throws IOException, BadRecordException {
         for (BatchLine line = lines.next(); line != null; line = lines.next()) {
@@ -84,9 +88,7 @@ final class BatchWriter {
         }
     }
 
-    /**
-     * @param misplaced what has others beside it, or null
-     */
+    /** Throws unless {@code misplaced}, an operation that should be alone in its batch, is null. */
     private static void checkAlone(@Nullable BatchLine misplaced, BatchReader lines)
             throws BadRecordException {
         if (misplaced != null) {
@@ -109,7 +111,8 @@ final class BatchWriter {
             clear();
         }
         if (applied != null) {
-            changes.forEach(change -> db.bucket(change.bucket())); // the other store has them all
+            changes.forEach(
+                    change -> db.bucket(change.bucket())); // the source has all these buckets
         }
         db.write(
                 batch -> {
@@ -133,7 +136,8 @@ final class BatchWriter {
             applied.checkReplaceable();
             applied.beginSnapshot();
         } else {
-            db.dropBucket(AppliedChanges.BUCKET); // first: nothing is certain from here on
+            db.dropBucket(
+                    AppliedChanges.BUCKET); // first: the replication state is invalid from here on
         }
         db.bucketNames().stream()
                 .filter(name -> !name.equals(AppliedChanges.BUCKET))
@@ -149,12 +153,12 @@ final class BatchWriter {
         return applied == null ? null : applied.incompleteness();
     }
 
-    /** Returns whether {@link #run} was to begin a copy, and found no line. */
+    /** Returns whether {@link #run} should have started a new copy, but the input was empty. */
     boolean hasBegunNoCopy() {
         return applied != null && !hasRead && !applied.isCopy();
     }
 
-    /** Returns whether {@link #run} left out a last batch that had no commit line. */
+    /** Returns whether {@link #run} skipped a last batch that had no commit line. */
     boolean hasCutBatch() {
         return applied != null && (alone != null || !changes.isEmpty());
     }

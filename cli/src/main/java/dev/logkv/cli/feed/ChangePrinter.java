@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what a feed returns, and says what is done with. For one thread. */
+/** Prints the batches of a change feed as JSON lines, and acknowledges them. Not thread-safe. */
 final class ChangePrinter {
 
-    /** What the store is told of what was printed. */
+    /** How much of the printed output is acknowledged to the store. */
     enum Acknowledgement {
         /** Nothing: the feed has no name. */
         NONE,
 
-        /** All of it. */
+        /** Everything that was printed. */
         ALL,
 
         /**
-         * What whoever reads it must have by now: that of which {@link #READER_BYTES} were printed
-         * since. The rest may be in a pipe that breaks.
+         * Only batches followed by at least {@link #READER_BYTES} of output. Later ones may still
+         * be in a pipe that breaks.
          */
         LATE
     }
@@ -44,15 +44,18 @@ final class ChangePrinter {
     private final BatchLineWriter lines;
     private final AtomicLong batches = new AtomicLong();
 
-    /** Up to this sequence number everything was printed. */
+    /** Everything up to this sequence number has been printed. */
     private long printed;
 
-    /** Whether the reader has said how far it is. */
+    /** Whether the consumer passed a position to resume from. */
     private final boolean isResumed;
 
     private final boolean hasPositions;
 
-    /** What is acknowledged next, if that is done late, and how much had been printed then. */
+    /**
+     * For late acknowledgement: the next sequence number to acknowledge, and the bytes printed at
+     * that point.
+     */
     private long markSequence;
 
     private long markBytes;
@@ -60,7 +63,9 @@ final class ChangePrinter {
     private boolean isStoreNamed;
 
     /**
-     * @param after whoever reads has everything up to this sequence number
+     * Creates a printer.
+     *
+     * @param after the consumer already has everything up to this sequence number
      * @param hasPositions whether commit lines include the feed's position
      */
     ChangePrinter(Streams streams, LogKV db, ChangeFeed feed, long after, boolean hasPositions) {
@@ -80,9 +85,9 @@ final class ChangePrinter {
     }
 
     /**
-     * Prints what there is.
+     * Prints all available changes.
      *
-     * @param follow whether to wait for more, until an interruption
+     * @param follow whether to wait for more until interrupted
      */
     void print(Acknowledgement acknowledgement, boolean follow) {
         try {
@@ -94,7 +99,7 @@ final class ChangePrinter {
                 commit(snapshot.sequence(), snapshot.sequence(), false);
                 snapshot.close();
             } else if (isResumed) {
-                commit(0, 0, false); // for a copy, also if nothing else comes
+                commit(0, 0, false); // names the source store, even if no change follows
             }
             printChanges(acknowledgement, follow);
         } catch (IOException e) {
@@ -151,7 +156,7 @@ final class ChangePrinter {
         }
     }
 
-    /** The first of these lines says which store the numbers are of. */
+    /** Prints a commit line. The first one also has the ID of the store. */
     private void commit(long sequence, long after, boolean isContinued) throws IOException {
         commit(sequence, after, isContinued, hasPositions ? feed.position() : null);
     }
@@ -187,12 +192,12 @@ final class ChangePrinter {
         }
     }
 
-    /** A piece of a load has the number of what came before it. */
+    /** A piece of a bulk load has the sequence number of the batch before the load. */
     private boolean isNew(ChangeBatch batch) {
         return batch.sequence() > printed || (batch.isContinued() && batch.sequence() == printed);
     }
 
-    /** Prints all changes but those of the place that a copy keeps for itself. */
+    /** Prints all changes except those to the source's own replication state. */
     private void print(ChangeBatch batch) throws IOException {
         for (Change change : batch.changes()) {
             if (!change.bucket().equals(AppliedChanges.BUCKET)) {

@@ -6,14 +6,14 @@ import dev.logkv.Change;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 
-/** Repeats in a store what was done in another one, or what a file says. */
+/** Translates the {@link Change}s of a feed or batch file into batch operations. */
 public final class Changes {
 
     private Changes() {}
 
     /**
-     * Adds a change to a batch. Only a put creates its bucket: without one there is nothing to
-     * remove. A batch can empty a bucket, but not drop it.
+     * Adds a change to a batch. Only a put creates its bucket; a deletion in a missing bucket is
+     * skipped. A batch cannot drop a bucket, so a drop becomes a deletion of all its keys.
      */
     public static void add(Change change, LogKV db, Batch batch) {
         String name = change.bucket();

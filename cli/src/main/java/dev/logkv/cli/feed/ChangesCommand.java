@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** Prints what is written to a store, batch by batch. */
+/** The {@code changes} command: prints the change feed of a store. */
 @Command(
         name = "changes",
         header = "Print the change feed of a store as JSON lines.",
@@ -100,7 +100,7 @@ public final class ChangesCommand implements Callable<Integer> {
         }
     }
 
-    /** Whoever says what he has keeps account of it, and may not have all that was printed. */
+    /** A consumer that passes its own start tracks its progress, and may lose printed output. */
     private ChangePrinter.Acknowledgement acknowledgement() {
         if (name == null) {
             return ChangePrinter.Acknowledgement.NONE;
@@ -136,7 +136,7 @@ public final class ChangesCommand implements Callable<Integer> {
         return db.changes(name, start);
     }
 
-    /** Opens a feed after a number, wherever the name was acknowledged. */
+    /** Opens a named feed after a sequence number, regardless of its acknowledged position. */
     private static ChangeFeed resume(LogKV db, String name, FeedStart.After start) {
         try (ChangeFeed unnamed = db.changes(start)) {
             try {

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads where a feed begins. */
+/** Parses the value of {@code changes --from}. */
 final class FeedStartConverter implements ITypeConverter<FeedStartConverter.From> {
 
-    /** Stands for everything that there is, and what comes then. */
+    /** The value for a snapshot followed by all later changes. */
     static final String ALL = "all";
 
     /**

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Applies the batches of a file. */
+/** The {@code write} command: applies a file of atomic batches. */
 @Command(
         name = "write",
         header = "Apply atomic batches of operations from a file.",

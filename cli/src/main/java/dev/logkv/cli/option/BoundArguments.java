@@ -6,7 +6,10 @@ import dev.logkv.cli.record.KeyBounds;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The keys that a command works on. If several bounds are given, a key must meet all of them. */
+/**
+ * The options {@code --prefix}, {@code --from} and {@code --to}. A key must match all bounds that
+ * are given.
+ */
 public final class BoundArguments {
 
     @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin with KEY.")
@@ -18,12 +21,12 @@ public final class BoundArguments {
     @Option(names = "--to", paramLabel = "KEY", description = "Only keys less than KEY.")
     private @Nullable String to;
 
-    /** Whether any bound was given. */
+    /** Returns whether any bound was given. */
     public boolean areGiven() {
         return prefix != null || from != null || to != null;
     }
 
-    /** Returns the range, whose bounds were given as text or as hexadecimal digits. */
+    /** Returns the range, parsing the bounds as text or as hexadecimal. */
     public Range range(boolean isHex) {
         return KeyBounds.range(bytes(prefix, isHex), bytes(from, isHex), bytes(to, isHex));
     }

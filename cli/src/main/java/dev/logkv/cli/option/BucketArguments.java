@@ -6,10 +6,10 @@ import dev.logkv.cli.command.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Which bucket a command works on. */
+/** The option {@code --bucket}. */
 public final class BucketArguments {
 
-    /** Label of a parameter that is the name of a bucket; the shell knows it by this. */
+    /** The label of a parameter that names a bucket. The shell uses it for completion. */
     public static final String BUCKET = "BUCKET";
 
     @Option(
@@ -19,17 +19,17 @@ public final class BucketArguments {
             description = "Bucket (column family) to use. Default: the unnamed default bucket.")
     private String name;
 
-    /** Returns the bucket, and creates it when it does not exist. */
+    /** Returns the bucket, creating it if necessary. */
     public Bucket create(LogKV db) {
         return db.bucket(name);
     }
 
-    /** Whether a bucket other than the default one was asked for. */
+    /** Returns whether a named bucket was selected. */
     public boolean isGiven() {
         return !name.isEmpty();
     }
 
-    /** Whether the bucket exists. */
+    /** Returns whether the bucket exists. */
     public boolean exists(LogKV db) {
         return name.isEmpty() || db.bucketNames().contains(name);
     }
@@ -46,7 +46,7 @@ public final class BucketArguments {
         return create(db);
     }
 
-    /** Says that the bucket does not exist, and which ones do. */
+    /** Returns the error message for a missing bucket, which lists the existing ones. */
     public String absence(LogKV db) {
         return absence(name, db);
     }

@@ -9,8 +9,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Reads a time span: {@code 500ms}, {@code 30s}, {@code 10m}, {@code 2h}, {@code 7d}, several of
- * these, as words too, or ISO 8601.
+ * Parses a positive duration: {@code 500ms}, {@code 30s}, {@code 10m}, {@code 2h}, {@code 7d}, a
+ * combination of these, or ISO 8601. Units may be spelled out.
  */
 public final class DurationConverter implements ITypeConverter<Duration> {
 
@@ -48,7 +48,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     }
 
     /**
-     * Returns a time in the form that {@link #convert} reads: {@code 1d2h3m4s}, or milliseconds.
+     * Formats a duration as {@link #convert} parses it: {@code 1d2h3m4s}, or milliseconds if it is
+     * below a second.
      */
     public static String words(Duration time) {
         if (time.compareTo(Duration.ofSeconds(1)) < 0) {
@@ -64,7 +65,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         return number == 0 ? "" : number + unit;
     }
 
-    /** Returns the length of a unit; a word is told by how it begins. */
+    /** Returns the length of a unit, identified by its first letters. */
     private static Duration unit(String word) {
         if (word.startsWith("ms") || word.startsWith("mil")) {
             return Duration.ofMillis(1);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say when an updated value expires. */
+/** The options {@code --ttl} and {@code --keep-ttl} of the commands that update a value. */
 public final class ExpiryArguments {
 
     @Option(

@@ -3,7 +3,7 @@ package dev.logkv.cli.option;
 import dev.logkv.cli.console.KeyText;
 import picocli.CommandLine.Option;
 
-/** Whether keys and values are text or hexadecimal digits, in both directions. */
+/** The option {@code --hex}, which applies to keys and values in both arguments and output. */
 public final class HexArgument {
 
     @Option(

@@ -9,8 +9,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Reads the name of a file or a directory. An empty one is refused: it comes from a variable of the
- * shell that was not set, and would mean the present directory.
+ * Parses a path. An empty one is rejected: it usually comes from an unset shell variable, and would
+ * mean the current directory.
  */
 public final class PathConverter implements ITypeConverter<Path> {
 
@@ -21,9 +21,9 @@ public final class PathConverter implements ITypeConverter<Path> {
     }
 
     /**
-     * Has a command and all below it read names in this way.
+     * Registers this converter with a command and its subcommands.
      *
-     * @param expansion makes a name of what was typed
+     * @param expansion applied to each argument first, for example to expand {@code ~}
      */
     public static void register(CommandLine command, UnaryOperator<String> expansion) {
         var paths = new PathConverter(expansion);

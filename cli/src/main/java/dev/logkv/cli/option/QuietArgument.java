@@ -2,10 +2,10 @@ package dev.logkv.cli.option;
 
 import picocli.CommandLine.Option;
 
-/** Whether a command keeps to itself what it has done. */
+/** The option {@code --quiet}, which suppresses the summary of a command. */
 public final class QuietArgument {
 
-    /** Name of the option; scripts in the shell have it set where the summary is for people. */
+    /** The name of the option. Shell scripts set it by default for {@code delete}. */
     public static final String QUIET = "--quiet";
 
     @Option(

@@ -4,7 +4,7 @@ import dev.logkv.Range;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which entries a command visits, in which direction, and how many. */
+/** The options of a scan: bounds, direction and limit. */
 public final class RangeArguments {
 
     @Mixin private BoundArguments bounds;
@@ -15,7 +15,7 @@ public final class RangeArguments {
     @Option(names = "--limit", paramLabel = "N", description = "At most N entries.")
     private long limit = Long.MAX_VALUE;
 
-    /** Returns the range, whose bounds were given as text or as hexadecimal digits. */
+    /** Returns the range, parsing the bounds as text or as hexadecimal. */
     public Range range(boolean isHex) {
         Range range = bounds.range(isHex).limit(limit);
         return reverse ? range.reversed() : range;

@@ -6,7 +6,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a number of bytes: {@code 500M}, {@code 2G} or {@code 2GiB}; 0 is one, too. */
+/**
+ * Parses a size in bytes with an optional binary unit: {@code 0}, {@code 500M}, {@code 2G} or
+ * {@code 2GiB}.
+ */
 public final class SizeConverter implements ITypeConverter<Long> {
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\s*([kmgt]?)(ib)?");

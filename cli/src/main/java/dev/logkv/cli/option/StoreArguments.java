@@ -7,10 +7,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which store a command writes to, and how long it waits for others that have it open. */
+/**
+ * The store directory and the option {@code --wait}, for commands that open a store for writing.
+ */
 public final class StoreArguments extends StoreDirectory {
 
-    /** Name of the option to wait; a store that is open already needs none. */
+    /** The name of the option. The shell hides it, because its store is already open. */
     public static final String WAIT = "--wait";
 
     private static final long LOOK_MILLIS = 20;
@@ -24,12 +26,12 @@ public final class StoreArguments extends StoreDirectory {
                             + " Default: fail immediately.")
     private @Nullable Duration patience;
 
-    /** Opens the store, and creates it when there is none. */
+    /** Opens the store, creating it if necessary. */
     public Stores.Session open() {
         return whenClosed(() -> stores().open(directory()));
     }
 
-    /** Opens the store; when there is none, that is an error and nothing is created. */
+    /** Opens the store, and fails if it does not exist. */
     public Stores.Session openExisting() {
         return whenClosed(() -> stores().openExisting(directory()));
     }
@@ -41,7 +43,7 @@ public final class StoreArguments extends StoreDirectory {
                 return opening.get();
             } catch (LogKVException.Locked e) {
                 if (patience == null
-                        || e.getCause() != null // it cannot be locked at all
+                        || e.getCause() != null // locking itself failed, so waiting cannot help
                         || patience.minusNanos(System.nanoTime() - begun).isNegative()) {
                     throw e;
                 }

@@ -8,10 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The directory that every command on a store begins with. */
+/** The store directory, the first parameter of every command that works on a store. */
 public class StoreDirectory {
 
-    /** Label of the parameter; the shell knows it by this and leaves it out. */
+    /** The label of the parameter. The shell uses it to find and hide the parameter. */
     public static final String DIRECTORY = "DIR";
 
     @Spec(Spec.Target.MIXEE)
@@ -25,14 +25,12 @@ public class StoreDirectory {
         return directory;
     }
 
-    /** Opens the store to be read only, also while another process writes to it. */
+    /** Opens the store read-only, even while another process writes to it. */
     public Stores.Session openToRead() {
         return stores().openToRead(directory());
     }
 
-    /**
-     * Returns the directory for work on a closed store; when there is no store, that is an error.
-     */
+    /** Returns the directory without opening the store, and fails if it contains none. */
     public Path existingDirectory() {
         Path existing = directory();
         DiskStores.checkHoldsStore(existing);

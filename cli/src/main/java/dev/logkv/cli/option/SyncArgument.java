@@ -4,7 +4,7 @@ import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import picocli.CommandLine.Option;
 
-/** How safe each write of a command is. */
+/** The option {@code --sync}, which selects the durability of a command's writes. */
 public final class SyncArgument {
 
     @Option(
@@ -19,7 +19,7 @@ public final class SyncArgument {
         return sync ? Durability.SYNC : Durability.BUFFERED;
     }
 
-    /** Waits for the device after a write that does not do so itself. */
+    /** Syncs if requested, after an operation that takes no durability argument. */
     public void after(LogKV db) {
         if (sync) {
             db.sync();

@@ -13,9 +13,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Reads a moment: {@code 2026-03-01T14:30:00Z}, with any zone, with a space for the T, without
- * seconds, a date, {@code today} or {@code yesterday} for their beginning, {@code now}, or {@code
- * 10m ago}. Without a zone it is UTC, as in all that the command prints.
+ * Parses a point in time: ISO 8601 like {@code 2026-03-01T14:30:00Z}, {@code now}, or {@code 10m
+ * ago}. A space may replace the T, and seconds and zone are optional. A date, {@code today} and
+ * {@code yesterday} mean the start of the day. The default zone is UTC, as in all output.
  */
 public final class TimeConverter implements ITypeConverter<Instant> {
 
@@ -69,7 +69,7 @@ public final class TimeConverter implements ITypeConverter<Instant> {
         }
     }
 
-    /** Returns a time with an offset like +0100 or +01 in the one form that is understood. */
+    /** Normalizes an offset like +0100 or +01 to +01:00, the only form that the parser accepts. */
     private static String withColon(String iso) {
         var offset = SHORT_OFFSET.matcher(iso);
         if (!offset.matches() || iso.endsWith("]")) {

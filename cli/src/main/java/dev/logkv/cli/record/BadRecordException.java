@@ -26,17 +26,17 @@ public final class BadRecordException extends Exception {
         this.advice = advice;
     }
 
-    /** A record that can be skipped: the next one can be found. */
+    /** Returns a failure that can be skipped, because the start of the next record is known. */
     public static BadRecordException at(String place, String problem) {
         return new BadRecordException(place, problem, Kind.SKIPPABLE, SKIP);
     }
 
-    /** A record after which nothing can be told apart any more. */
+    /** Returns a failure after which reading cannot continue. */
     public static BadRecordException finalAt(String place, String problem) {
         return new BadRecordException(place, problem, Kind.FINAL, "");
     }
 
-    /** A record that can be skipped, but whose problem names an option that may read it. */
+    /** Returns a skippable failure whose message already names an option that may fix it. */
     static BadRecordException withoutAdvice(String place, String problem) {
         return new BadRecordException(place, problem, Kind.SKIPPABLE, "");
     }
@@ -59,7 +59,7 @@ public final class BadRecordException extends Exception {
                 "");
     }
 
-    /** A record that is not UTF-8. Another encoding may read it, so nobody is told to skip it. */
+    /** A record that is not UTF-8. The advice is to try another encoding, not to skip it. */
     static BadRecordException notText(String place) {
         return new BadRecordException(
                 place,
@@ -69,7 +69,7 @@ public final class BadRecordException extends Exception {
                         + " windows-1252");
     }
 
-    /** Refuses a key that is longer than a store takes. */
+    /** Rejects a key that exceeds the store's limit. */
     public static void checkKey(String place, byte[] key) throws BadRecordException {
         if (key.length > LogKV.KEY_BYTES_MAX) {
             throw at(
@@ -82,7 +82,7 @@ public final class BadRecordException extends Exception {
         }
     }
 
-    /** Refuses a value that is longer than a store takes. */
+    /** Rejects a value that exceeds the store's limit. */
     public static void checkValue(String place, long bytes) throws BadRecordException {
         if (bytes > LogKV.VALUE_BYTES_MAX) {
             throw valueTooLong(place, bytes);
@@ -99,7 +99,7 @@ public final class BadRecordException extends Exception {
                         LogKV.VALUE_BYTES_MAX));
     }
 
-    /** Returns whether the reader cannot go on after this record. */
+    /** Returns whether reading cannot continue after this record. */
     public boolean isFinal() {
         return kind != Kind.SKIPPABLE;
     }
@@ -109,7 +109,7 @@ public final class BadRecordException extends Exception {
         return kind == Kind.MEMORY_SHORTAGE;
     }
 
-    /** Returns what the user can do about it; empty if there is nothing to say. */
+    /** Returns advice for the user, or an empty string. */
     public String advice() {
         return advice;
     }

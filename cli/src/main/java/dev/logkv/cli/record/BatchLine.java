@@ -4,10 +4,12 @@ import dev.logkv.Change;
 import dev.logkv.FeedPosition;
 import org.jspecify.annotations.Nullable;
 
-/** A line of a file of batches. {@link BatchReader} says how each is written. */
+/** One parsed line of a batch file. {@link BatchReader} describes the syntax. */
 public sealed interface BatchLine {
 
-    /** An operation. One that drops a bucket is alone in its batch: the store does it by itself. */
+    /**
+     * An operation. A bucket drop must be alone in its batch, since it is not a batch operation.
+     */
     record Operation(Change change) implements BatchLine {}
 
     /** A part of a large value. More parts may follow, then the put that has the last one. */
@@ -24,11 +26,11 @@ public sealed interface BatchLine {
     /**
      * Ends a batch.
      *
-     * @param sequence number of its last operation in the store that it comes from, or 0
-     * @param after up to this number everything came before; 0 if that is not said
-     * @param isContinued whether the next batch has more of the same bulk load
-     * @param store which store this and what follows comes from, or null if that is not said
-     * @param position of the feed after this batch, or null if that is not said
+     * @param sequence the sequence number of its last operation in the source store, or 0
+     * @param after everything up to this sequence number precedes the batch; 0 if absent
+     * @param isContinued whether the next batch continues the same bulk load
+     * @param store the ID of the source store of this and later batches, or null if absent
+     * @param position the feed position after this batch, or null if absent
      */
     record Commit(
             long sequence,
@@ -38,7 +40,7 @@ public sealed interface BatchLine {
             @Nullable FeedPosition position)
             implements BatchLine {
 
-        /** Of a batch that comes from no store. */
+        /** The commit of a batch that does not come from a change feed. */
         public static final Commit PLAIN = new Commit(0, 0, false, null, null);
     }
 }

@@ -24,7 +24,7 @@ public final class BatchLineWriter {
     private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private long bytes;
 
-    /** The stream stays open, and should have a buffer. */
+    /** Creates a writer. The stream should be buffered, and is not closed. */
     public BatchLineWriter(OutputStream out) {
         this(out, Integer.MAX_VALUE);
     }
@@ -39,7 +39,7 @@ public final class BatchLineWriter {
         return new BatchLineWriter(out, PART_BYTES);
     }
 
-    /** Writes an operation of the present batch. */
+    /** Writes an operation of the current batch. */
     public void change(Change change) throws IOException {
         operation(change instanceof Change.Put put ? afterParts(put) : change);
     }
@@ -99,7 +99,7 @@ public final class BatchLineWriter {
         change(new Change.DeleteRange(name, Range.of(bound, bound)));
     }
 
-    /** Writes that everything goes that was there before. Alone in its batch. */
+    /** Writes the operation that deletes all data. It must be alone in its batch. */
     public void clear(boolean isExport) throws IOException {
         line(
                 json -> {
@@ -110,19 +110,19 @@ public final class BatchLineWriter {
                 });
     }
 
-    /** Ends a batch that no feed has returned. */
+    /** Ends a batch that has no sequence number. */
     public void commit() throws IOException {
         line(json -> json.writeNumberProperty("commit", 0));
     }
 
     /**
-     * Ends a batch.
+     * Ends a batch of a change feed.
      *
-     * @param sequence of its last operation
-     * @param after up to this sequence number everything was written before it
-     * @param isContinued whether the next batch has more of the same bulk load
-     * @param store which store all comes from, or null if that was said before
-     * @param position of the feed after the batch, or null to omit it
+     * @param sequence the sequence number of its last operation
+     * @param after everything up to this sequence number precedes the batch
+     * @param isContinued whether the next batch continues the same bulk load
+     * @param store the ID of the source store, or null if an earlier line had it
+     * @param position the feed position after the batch, or null to omit it
      */
     public void commit(
             long sequence,
@@ -147,7 +147,7 @@ public final class BatchLineWriter {
                 });
     }
 
-    /** Returns how much was written. */
+    /** Returns the number of bytes written. */
     public long bytes() {
         return bytes;
     }

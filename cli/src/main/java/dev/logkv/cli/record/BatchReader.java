@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 
 /**
- * Reads batches of operations from JSON lines. For one thread.
+ * Reads batches of operations from JSON lines. Not thread-safe.
  *
  * <pre>{@code
  * {"op":"put","bucket":"b","key":"k","value":"v","expires":"2030-12-01T10:15:00Z"}
@@ -30,10 +30,9 @@ import tools.jackson.core.JsonToken;
  * {"op":"clear"}
  * }</pre>
  *
- * <p>Every field of keys and values can have {@value BytesName#CAMEL_HEX} or {@code _hex} at the
- * end of its name, and hexadecimal digits instead of text. Without {@code bucket} an operation
- * concerns the default bucket. A field that does not belong to a line makes it malformed, so that
- * no slip passes for an option that was left out.
+ * <p>A key or value field whose name ends in {@code Hex} or {@code _hex} is hexadecimal instead of
+ * text. Without {@code bucket}, an operation applies to the default bucket. Unknown fields are
+ * errors, so that a typo is not taken for an omitted option.
  */
 public final class BatchReader implements Closeable {
 
@@ -41,10 +40,10 @@ public final class BatchReader implements Closeable {
 
     private final JsonLines lines;
 
-    /** What the current line has and nobody has taken yet. */
+    /** The fields of the current line that have not been consumed yet. */
     private final Map<String, Field> fields = new LinkedHashMap<>();
 
-    /** Begins at the first line. */
+    /** Creates a reader positioned before the first line. */
     public BatchReader(InputStream in) throws IOException {
         lines = new JsonLines(in);
     }
@@ -86,7 +85,7 @@ public final class BatchReader implements Closeable {
         }
     }
 
-    /** Takes a number that counts operations; 0 for any other, and without one. */
+    /** Consumes a sequence number; returns 0 if it is absent, negative or not an integer. */
     private long takeNumber(String name) throws BadRecordException {
         Field number = fields.remove(name);
         if (number == null) {
@@ -157,7 +156,7 @@ public final class BatchReader implements Closeable {
         return name;
     }
 
-    /** Takes the bounds; every key only where that is said, and not by an empty bound. */
+    /** Consumes the bounds. Only "all" may select every key; an empty bound may not. */
     private Range takeRange() throws BadRecordException {
         byte[] prefix = takeKey("prefix");
         byte[] from = takeKey("from");
@@ -178,7 +177,7 @@ public final class BatchReader implements Closeable {
         return range;
     }
 
-    /** Returns whether a field is there, which can only be true. */
+    /** Consumes a flag, which must be true if present, and returns whether it was present. */
     private boolean takeTrue(String name) throws BadRecordException {
         Field field = fields.remove(name);
         if (field != null && field.type() != JsonToken.VALUE_TRUE) {
@@ -194,7 +193,7 @@ public final class BatchReader implements Closeable {
         }
         try {
             Instant expiry = Instant.parse(text);
-            // The clock of a store counts milliseconds from 1970, and does not reach every instant.
+            // A store keeps times as milliseconds since 1970, which cannot represent every instant.
             return expiry.toEpochMilli() < 0 ? Instant.EPOCH : expiry;
         } catch (DateTimeException | ArithmeticException e) {
             throw bad("'expires' is not a time; use one like 2030-12-01T10:15:00Z");
@@ -244,7 +243,7 @@ public final class BatchReader implements Closeable {
         return field.text();
     }
 
-    /** Returns text of the file so that a message stays on one line. */
+    /** Quotes, shortens and escapes input text for a one-line message. */
     private static String quoted(String text) {
         return "'" + KeyText.show(Excerpt.of(text).getBytes(StandardCharsets.UTF_8), false) + "'";
     }
@@ -253,7 +252,7 @@ public final class BatchReader implements Closeable {
         return lines.bad(problem);
     }
 
-    /** Returns where the current line is in the file, in words. */
+    /** Returns the position of the current line, for messages. */
     public String place() {
         return lines.place();
     }

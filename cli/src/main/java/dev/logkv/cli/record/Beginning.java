@@ -7,19 +7,19 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 
 /**
- * The first bytes of a stream. Few of them: whoever writes to a pipe may wait until the first
- * records are stored. A thousand lines, which are stored at once, are longer.
+ * The first bytes of a stream, read ahead for format detection. The sample is shorter than a batch
+ * of 1,000 lines, because the writer of a pipe may wait until its first records are stored.
  *
- * @param bytes that were looked at
- * @param isComplete whether the stream has no others
- * @param all the whole stream, these bytes included
+ * @param bytes the sample
+ * @param isComplete whether the sample is the whole stream
+ * @param all the whole stream, including the sample
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Beginning(byte[] bytes, boolean isComplete, InputStream all) {
 
     private static final int SIZE = 4 << 10;
 
-    /** A line that names many columns is read to its end, but no endless one. */
+    /** The limit to which the sample grows to cover a long header line. */
     private static final int SIZE_MAX = 1 << 20;
 
     static Beginning of(InputStream in) throws IOException {

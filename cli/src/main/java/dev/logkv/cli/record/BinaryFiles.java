@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Recognises files that are not text, and says what they are and how to get text out of them. */
+/**
+ * Recognizes binary files by their magic numbers, so that an import can name the format and suggest
+ * a conversion.
+ */
 final class BinaryFiles {
 
     private record Signature(int offset, String hex, String description) {
@@ -24,7 +27,8 @@ final class BinaryFiles {
             if (start.length < end || !Arrays.equals(start, offset, end, magic, 0, magic.length)) {
                 return false;
             }
-            // Text may have the same letters, as ORCID does, and a stray control character.
+            // Text can start with the same letters, as ORCID does, and have a stray control
+            // character.
             boolean isWord = new String(magic, StandardCharsets.ISO_8859_1).matches("[\\w !]+");
             byte[] near = Arrays.copyOf(start, Math.min(start.length, end + NEAR_BYTES));
             return !isWord || controls(near) >= NEAR_CONTROLS_MIN;
@@ -112,13 +116,13 @@ final class BinaryFiles {
         }
     }
 
-    /** Whether the first bytes have a zero, as no header has. Later fields may. */
+    /** Returns whether the first four bytes include a zero, which data may have but no header. */
     static boolean beginsWithZero(byte[] start) {
         return IntStream.range(0, Math.min(start.length, Integer.BYTES))
                 .anyMatch(i -> start[i] == 0);
     }
 
-    /** Refuses a suspect beginning if no encoding would make it text. */
+    /** Rejects a suspicious sample unless it is text in some encoding. */
     static void refuseUnknown(byte[] start) throws BadRecordException {
         if (controls(start) * BYTES_PER_CONTROL_MAX > start.length
                 && !isText(start, StandardCharsets.UTF_16LE)

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.Arrays;
 
-/** The three bytes that some programs put before UTF-8 text. */
+/** Skips the UTF-8 byte order mark that some programs write. */
 final class ByteOrderMark {
 
     private static final byte[] MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};

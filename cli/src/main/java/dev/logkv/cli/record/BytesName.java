@@ -2,7 +2,7 @@ package dev.logkv.cli.record;
 
 import java.util.List;
 
-/** The names under which a column or member holds bytes: as text, or as hexadecimal digits. */
+/** The spellings of a column or member name, which select text or hexadecimal content. */
 final class BytesName {
 
     static final String SNAKE_HEX = "_hex";

@@ -11,19 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a value that {@link Columns#encode} made into names and texts, without a JSON library: an
- * export does this with every entry, twice. Anything else is refused, also JSON that means the same
- * and is written in another way. For one thread.
+ * A fast parser for rows in the exact form that {@link Columns#encode} writes. It avoids the JSON
+ * library, because an export parses every entry twice. Anything else is rejected, even equivalent
+ * JSON. Not thread-safe.
  */
 final class ColumnCutter {
 
-    /** What {@link Columns#encode} writes after a backslash, and what it stands for. */
+    /** The escape letters that {@link Columns#encode} writes, and the characters they stand for. */
     private static final String ESCAPES = "\"\\bfnrt";
 
     private static final String ESCAPED = "\"\\\b\f\n\r\t";
     private static final String HEX_DIGITS = "0123456789ABCDEF";
 
-    /** Bytes that a text between quotes has not as they are: quotes, backslashes, controls. */
+    /** Bytes that must be escaped in a JSON string: quotes, backslashes and control characters. */
     private static final boolean[] SPECIAL = new boolean[256];
 
     static {
@@ -35,15 +35,18 @@ final class ColumnCutter {
     private byte[] json = {};
     private int at;
 
-    /** Names of the last value with their quotes and colon, which the next one mostly has, too. */
+    /**
+     * The member names of the last value, with quotes and colon. The next value usually has the
+     * same.
+     */
     private final List<byte[]> labels = new ArrayList<>();
 
-    /** These names as text, or null where that has to be found out. */
+    /** The decoded names, or null if they must be decoded again. */
     private @Nullable List<String> names = List.of();
 
     /**
-     * Where the texts are: in the value itself, or in {@link #copy} from the first escape on. There
-     * all that came before is at the same place.
+     * The buffer with the column texts: the value itself or, after the first escape, {@link #copy},
+     * in which the earlier texts have the same offsets.
      */
     private byte[] texts = json;
 
@@ -57,7 +60,7 @@ final class ColumnCutter {
     private int count;
     private boolean isAscii;
 
-    /** Takes a value apart; false when {@link Columns#encode} did not make it. */
+    /** Parses a value, and returns false if {@link Columns#encode} did not produce it. */
     boolean cut(byte[] value) {
         json = value;
         texts = value;
@@ -79,7 +82,7 @@ final class ColumnCutter {
         return KeyText.utf8(texts == json ? json : Arrays.copyOf(texts, copied)) != null;
     }
 
-    /** Reads all members and returns what comes after them. */
+    /** Reads all members and returns the byte after them. */
     private int members() {
         int after;
         do {
@@ -96,7 +99,7 @@ final class ColumnCutter {
         return at < json.length ? json[at++] : -1;
     }
 
-    /** Passes over the name of a member. */
+    /** Skips the name of a member. */
     private boolean label() {
         if (count < labels.size()) {
             byte[] expected = labels.get(count);
@@ -116,7 +119,7 @@ final class ColumnCutter {
         return true;
     }
 
-    /** Forgets the names from here on. */
+    /** Drops the cached names from the current column on. */
     private void forgetLabels() {
         if (count < labels.size()) {
             labels.subList(count, labels.size()).clear();
@@ -187,7 +190,7 @@ final class ColumnCutter {
         copied = end;
     }
 
-    /** Returns the character of an escape, or -1 when it is not the one that is written for it. */
+    /** Returns the escaped character, or -1 if the escape is not the canonical one. */
     private int escaped() {
         int kind = next();
         if (kind != 'u') {
@@ -204,7 +207,9 @@ final class ColumnCutter {
         return high >= 0 && low >= 0 && c < ' ' && ESCAPED.indexOf(c) < 0 ? c : -1;
     }
 
-    /** Words the names if they are others than before; false when they are no names of columns. */
+    /**
+     * Decodes the names if they have changed; returns false if they are invalid or not distinct.
+     */
     private boolean isNamed() {
         if (names != null) {
             return true;
@@ -237,7 +242,7 @@ final class ColumnCutter {
         return requireNonNull(names);
     }
 
-    /** Returns a text of the last value. */
+    /** Returns the text of a column of the last value. */
     String text(int column) {
         return new String(texts, starts[column], ends[column] - starts[column], UTF_8);
     }
@@ -247,7 +252,7 @@ final class ColumnCutter {
         return count;
     }
 
-    /** Returns where the texts of the last value are, in UTF-8. */
+    /** Returns the UTF-8 buffer that holds the texts of the last value. */
     byte[] texts() {
         return texts;
     }

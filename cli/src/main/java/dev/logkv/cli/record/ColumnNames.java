@@ -2,12 +2,12 @@ package dev.logkv.cli.record;
 
 import java.util.List;
 
-/** Finds columns by the names that people write: another letter case does not matter. */
+/** Looks up columns by name, falling back to a case-insensitive match. */
 final class ColumnNames {
 
     private ColumnNames() {}
 
-    /** Returns where the column is, or -1 if there is none, or more than one to choose from. */
+    /** Returns the index of a column, or -1 if there is none or the name is ambiguous. */
     static int indexOf(String name, List<String> columns) {
         int exact = columns.indexOf(name);
         if (exact >= 0) {
@@ -31,15 +31,15 @@ final class ColumnNames {
         return index >= 0 && index < columns.size() && columns.get(index).isEmpty() ? index : -1;
     }
 
-    /** Whether these are the names of all columns, in this order. */
+    /** Returns whether two lists of names are equal, ignoring case. */
     static boolean areSame(List<String> columns, List<String> names) {
         return String.join("\n", columns).equalsIgnoreCase(String.join("\n", names));
     }
 
     /**
-     * Returns where the columns are that make the key.
+     * Returns the indexes of the key columns.
      *
-     * @throws IllegalArgumentException if one is missing or named twice; the message says which
+     * @throws IllegalArgumentException if one is missing or named twice
      */
     static int[] find(List<String> names, List<String> columns) {
         int[] found = new int[names.size()];

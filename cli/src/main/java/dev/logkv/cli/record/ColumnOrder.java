@@ -9,19 +9,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of lines that do not all have the same ones. They stand in the order in which they
- * first come, but for those that are between two others in some line: an import stores the columns
- * in the order of the file, and each line must get its own back. For one thread.
+ * Merges the column lists of differing rows into one order, by topological sort. An import stores
+ * columns in file order, so the result must preserve the order within every row. Ties go to the
+ * column seen first. Not thread-safe.
  */
 final class ColumnOrder {
 
-    /** Wider tables are no tables: their names are data. */
+    /** With more distinct names than this, the names are probably data rather than columns. */
     private static final int COLUMNS_MAX = 1_000;
 
-    /** Each column with those that come right after it in some line. */
+    /** For each column, the columns that directly follow it in some row. */
     private final Map<String, Set<String>> followers = new LinkedHashMap<>();
 
-    /** Adds the columns of a line; false when it makes the table too wide. */
+    /** Adds the columns of a row, and returns false if the table becomes too wide. */
     boolean add(List<String> names) {
         for (int i = 0; i < names.size(); i++) {
             Set<String> next = followers.computeIfAbsent(names.get(i), name -> new HashSet<>());
@@ -32,9 +32,9 @@ final class ColumnOrder {
         return followers.size() <= Math.max(COLUMNS_MAX, names.size());
     }
 
-    /** Returns all columns, or null when two lines have some in opposite order. */
+    /** Returns all columns, or null if the orders of the rows conflict. */
     @Nullable List<String> columns() {
-        var left = new LinkedHashMap<String, Integer>(); // how many must come before each
+        var left = new LinkedHashMap<String, Integer>(); // in-degrees
         followers.keySet().forEach(name -> left.put(name, 0));
         followers.values().forEach(next -> next.forEach(name -> left.merge(name, 1, Integer::sum)));
         var columns = new ArrayList<String>();
@@ -52,7 +52,7 @@ final class ColumnOrder {
         return columns;
     }
 
-    /** Returns all columns as they first came. */
+    /** Returns all columns in order of first appearance. */
     List<String> firstSeen() {
         return List.copyOf(followers.keySet());
     }

@@ -12,20 +12,20 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * A line of a table with the names of its columns, stored as a JSON object whose members are all
- * strings: {@code {"symbol":"xrp-eth","price":"0.00141342"}}. Strings keep every digit as it was. A
- * column that the line does not have is no member. In CSV it is {@link #ABSENT}, as databases write
- * it, so that it is not taken for an empty one.
+ * A table row, stored as a JSON object of strings: {@code
+ * {"symbol":"xrp-eth","price":"0.00141342"}}. Strings preserve every digit. A column that the row
+ * lacks has no member; in CSV it is {@link #ABSENT}, as in database dumps, to distinguish it from
+ * an empty one.
  *
- * @param names of the columns, in their order
- * @param values as many
+ * @param names the column names, in order
+ * @param values one for each name
  */
 record Columns(List<String> names, List<String> values) {
 
-    /** Stands for a column that a line of CSV does not have. */
+    /** The CSV marker for a column that a row lacks. */
     static final String ABSENT = "\\N";
 
-    /** Returns the bytes that are stored. */
+    /** Returns the stored form of a row. */
     static byte[] encode(List<String> names, List<String> values) {
         var bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator json = Json.generator(bytes)) {
@@ -40,7 +40,7 @@ record Columns(List<String> names, List<String> values) {
         return bytes.toByteArray();
     }
 
-    /** Returns the columns, or null when these are not exactly bytes of {@link #encode}. */
+    /** Returns the row, or null unless the bytes are exactly what {@link #encode} writes. */
     static @Nullable Columns decode(byte[] bytes) {
         String text = bytes.length < 2 || bytes[0] != '{' ? null : KeyText.utf8(bytes);
         if (text == null) {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out from the beginning of a file how its table is laid out. The names of the key's columns
- * are the guide: the right separator is the one that makes them the names of columns.
+ * Detects the layout of a CSV file from its first bytes: separator, title lines and padding. The
+ * right separator is the one that yields a header with the key columns.
  */
 final class CsvBeginning {
 
@@ -26,18 +26,18 @@ final class CsvBeginning {
 
     private static final Pattern OUTER_QUOTES = Pattern.compile("^\"|\"$");
 
-    /** What Excel reads, and some programs write for it, as the first line. */
+    /** Excel's {@code sep=} directive, which some programs write as the first line. */
     private static final Pattern SEPARATOR_LINE =
             Pattern.compile("\"?sep=(.)\"?[,;\t|]*(\r\n|\r|\n|$)", Pattern.CASE_INSENSITIVE);
 
     /**
-     * The rows that a separator makes.
+     * The sample as parsed with one candidate separator.
      *
-     * @param header index of the row that names the columns, or -1
+     * @param header index of the header row, or -1
      */
     private record Reading(char separator, List<CsvRecord> rows, int header) {
 
-        /** Returns the row that names the columns, or is the most likely one to do so. */
+        /** Returns the header row, or the most likely one. */
         CsvRecord top() {
             return header >= 0
                     ? rows.get(header)
@@ -46,7 +46,7 @@ final class CsvBeginning {
                             .orElseThrow();
         }
 
-        /** Whether the names are not known, and the first row is too short to have them. */
+        /** Returns whether no header was found and the likely one seems to be below a title. */
         boolean isBelowTitle() {
             CsvRecord top = top();
             int index = rows.indexOf(top);
@@ -77,10 +77,10 @@ final class CsvBeginning {
     private List<String> warnings = List.of();
 
     /**
-     * Looks at a beginning.
+     * Prepares the detection.
      *
      * @param start the first bytes of the file
-     * @param headers names of columns, of which one list must be in the header
+     * @param headers alternative lists of column names, one of which the header must contain
      */
     CsvBeginning(Beginning start, ReadOptions options, List<List<String>> headers) {
         this.options = options;
@@ -95,21 +95,21 @@ final class CsvBeginning {
     }
 
     /**
-     * Returns the layout, or null if there is no row at all.
+     * Returns the layout, or null if there are no rows.
      *
-     * @throws BadRecordException if it could be this or that
+     * @throws BadRecordException if the layout is ambiguous
      */
     @Nullable CsvLayout layout() throws BadRecordException {
         var readings = new ArrayList<Reading>();
         for (char separator : told == null ? SEPARATORS : List.of(told)) {
             List<CsvRecord> rows = rows(separator);
             if (rows.isEmpty()) {
-                continue; // the quotes are not beside this separator
+                continue; // the quoting is invalid with this separator
             }
             var reading = new Reading(separator, rows, header(rows));
             readings.add(reading);
             if (options.hasHeader() && reading.header() == 0 && reading.width() > 1) {
-                break; // the names are whole, so another separator would not find them
+                break; // the names matched exactly, so no other separator can find them
             }
         }
         if (readings.isEmpty()) {
@@ -134,7 +134,9 @@ final class CsvBeginning {
         return warnings;
     }
 
-    /** Refuses a table that may begin later, below lines that could be its first ones as well. */
+    /**
+     * Rejects a file with a possible header below lines that could also be the start of the table.
+     */
     private void checkLaterNames(List<Reading> readings) throws BadRecordException {
         for (Reading reading : readings) {
             for (CsvRecord row : reading.rows()) {
@@ -178,7 +180,7 @@ final class CsvBeginning {
         return rows;
     }
 
-    /** Returns the index of the row that names the columns: above it are only titles, if any. */
+    /** Returns the index of the header row, or -1. Only narrower title rows may precede it. */
     private int header(List<CsvRecord> rows) {
         int widest = 0;
         for (int i = 0; i < rows.size(); i++) {
@@ -218,7 +220,7 @@ final class CsvBeginning {
                 && row.getFields().stream().skip(1).allMatch(field -> field.startsWith(" "));
     }
 
-    /** Returns the reading that has the names, or else the one with the most columns. */
+    /** Returns the reading that has the key columns, or else the one with the most columns. */
     private static Reading named(List<Reading> readings) throws BadRecordException {
         List<Reading> named = readings.stream().filter(reading -> reading.header() >= 0).toList();
         return only(named.isEmpty() ? readings : named, !named.isEmpty());
@@ -245,7 +247,7 @@ final class CsvBeginning {
             throw SeparatorChoice.ambiguous(
                     widest.getFirst().top(), widest.get(0).separator(), widest.get(1).separator());
         }
-        // Where nothing is sure, a comma in the prices does not make the columns.
+        // Prefer consistent widths, so that decimal commas are not taken for separators.
         return widest.stream().max(Comparator.comparingLong(Reading::rowsAsWide)).orElseThrow();
     }
 }

@@ -5,16 +5,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes fields of CSV that are UTF-8 already, with quotes where RFC 4180 needs them. A library
- * would want text, and turn it into bytes again, which takes longer than all the rest of an export.
- * For one thread.
+ * Writes CSV fields from UTF-8 bytes, quoting as RFC 4180 requires. A library would decode and
+ * re-encode the text, which costs more than the rest of an export. Not thread-safe.
  */
 final class CsvFields implements Closeable {
 
     private static final int BUFFER_BYTES = 64 << 10;
     private static final byte[] NOTHING = {};
 
-    /** Bytes that a field can have only between quotes. */
+    /** Bytes that require a field to be quoted. */
     private final boolean[] special = new boolean[256];
 
     private final char separator;
@@ -28,9 +27,7 @@ final class CsvFields implements Closeable {
         this(out, ',', "");
     }
 
-    /**
-     * @param alsoQuoted more ASCII characters that need quotes
-     */
+    /** Creates a writer that also quotes fields with any ASCII character of {@code alsoQuoted}. */
     CsvFields(OutputStream out, char separator, String alsoQuoted) {
         this.out = out;
         this.separator = separator;
@@ -64,13 +61,13 @@ final class CsvFields implements Closeable {
         isLineBegun = true;
     }
 
-    /** Writes an empty field that is not to be taken for none. */
+    /** Writes a quoted empty field, which readers distinguish from a missing one. */
     void writeQuotes() throws IOException {
         write(NOTHING);
         quote(NOTHING, 0, 0);
     }
 
-    /** Readers may take a line for a comment, and the first bytes of a file for a mark. */
+    /** Also quotes a first field that could be taken for a comment or a byte order mark. */
     private boolean needsQuotes(byte[] bytes, int start, int end) {
         if (!isLineBegun && start < end && (bytes[start] == '#' || bytes[start] == (byte) 0xef)) {
             return true;

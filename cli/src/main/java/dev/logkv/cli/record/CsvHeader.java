@@ -94,7 +94,7 @@ record CsvHeader(List<String> names, int required) {
         return names.subList(0, required);
     }
 
-    /** Returns what to add to the message that the key's columns were not found. */
+    /** Returns advice to append to the message about missing key columns. */
     String advice(List<String> key) {
         return areNumbers(key) || looksLikeValues(requiredNames()) ? "; " + NO_HEADER : "";
     }

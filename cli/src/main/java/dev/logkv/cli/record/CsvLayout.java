@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How the lines of a file make a table.
+ * The detected layout of a CSV file.
  *
- * @param separator between the fields
- * @param linesBefore the table, which are passed over
- * @param isPadded whether a blank follows each separator, which is no part of a field
+ * @param separator the field separator
+ * @param linesBefore the number of lines to skip before the table
+ * @param isPadded whether each separator is followed by a space that is not part of the field
  */
 record CsvLayout(char separator, int linesBefore, boolean isPadded) {
 
@@ -24,7 +24,7 @@ record CsvLayout(char separator, int linesBefore, boolean isPadded) {
         };
     }
 
-    /** Says what is not as in most files. */
+    /** Describes what differs from plain CSV. */
     List<String> remarks() {
         var remarks = new ArrayList<String>();
         if (separator != ',') {

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes records as CSV, the names of the columns first. {@link CsvRecords} reads it. */
+/** Writes records as CSV with a header line, in a form that {@link CsvRecords} reads. */
 public final class CsvRecordWriter implements RecordWriter {
 
     /**
-     * How fields are written.
+     * The CSV dialect of the output.
      *
-     * @param absent what a line has in a column that it lacks, or null for the default. If that is
-     *     empty, empty fields have quotes, as databases tell the two apart
+     * @param absent the text for a column that a row lacks, or null for the default. If it is
+     *     empty, empty fields are quoted, which is how databases distinguish the two
      * @param isForSpreadsheet whether text is protected by {@link SpreadsheetText}
      */
     public record Dialect(char separator, @Nullable String absent, boolean isForSpreadsheet) {}
@@ -36,15 +36,15 @@ public final class CsvRecordWriter implements RecordWriter {
     private final ColumnCutter line = new ColumnCutter();
     private List<String> names = List.of();
 
-    /** Where the columns of the table are in a line with the present names, or -1. */
+    /** For each table column, its index in a row with the current names, or -1. */
     private int[] positions = {};
 
-    /** Writes what an import reads. The stream is the writer's to close. */
+    /** Writes the header in the default dialect. The writer takes ownership of the stream. */
     public CsvRecordWriter(OutputStream out, CsvShape shape) throws IOException {
         this(out, shape, new Dialect(',', null, false));
     }
 
-    /** Writes the names of the columns. The stream is the writer's to close. */
+    /** Writes the header. The writer takes ownership of the stream. */
     public CsvRecordWriter(OutputStream out, CsvShape shape, Dialect dialect) throws IOException {
         this.shape = shape;
         isForSpreadsheet = dialect.isForSpreadsheet();

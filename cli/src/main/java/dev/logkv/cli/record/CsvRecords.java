@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A table in CSV, or with another separator, whose first line names the columns. Lines without any
- * value are passed over, and so are titles above the names.
+ * Reads records from CSV with any separator. Blank rows and titles above the header are skipped.
  *
- * <p>With key columns the key is their values joined, and the value is the whole line as a JSON
- * object of strings. Without them the columns must be {@code key,value}, in any spelling of {@link
- * BytesName}, and the value is the bytes of the second.
+ * <p>With key columns, the key is their joined values, and the value is the whole row as a JSON
+ * object of strings. Without them, the columns must be {@code key,value}, in any spelling of {@link
+ * BytesName}.
  */
 public final class CsvRecords implements RecordReader {
 
@@ -52,10 +51,10 @@ public final class CsvRecords implements RecordReader {
     /**
      * Reads the header.
      *
-     * @param in text in UTF-8
-     * @param rule how keys are made
-     * @throws IllegalArgumentException if the columns do not make a key
-     * @throws BadRecordException if there is no good header
+     * @param in UTF-8 text
+     * @param rule how keys are built
+     * @throws IllegalArgumentException if the key columns are not found
+     * @throws BadRecordException if there is no valid header
      */
     public CsvRecords(InputStream in, KeyRule rule, ReadOptions options)
             throws IOException, BadRecordException {
@@ -111,7 +110,7 @@ public final class CsvRecords implements RecordReader {
         return CsvHeader.of(fields, rows.line()).requiring(rule.columns());
     }
 
-    /** Returns the numbers of the columns of the first line, which is still to be read. */
+    /** Numbers the columns of the first row, without consuming it. */
     private CsvHeader countColumns() throws IOException, BadRecordException {
         CsvRow row = rows.peek();
         return CsvHeader.numbered(row == null ? 0 : row.size());

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of a table that was read last. One object for all of them, and their fields as bytes: a
- * row of a large file costs no more than it must.
+ * The current row of a CSV parser. One instance is reused for all rows and keeps the fields as
+ * bytes, to avoid allocation per row.
  */
 final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
@@ -27,9 +27,9 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     private boolean hasNeedlessQuotes;
 
     /**
-     * Makes the row that a parser fills.
+     * Creates the row that a parser fills.
      *
-     * @param text is told of the end of each row
+     * @param text notified at the end of each row
      */
     CsvRow(CsvText text, CsvLayout layout) {
         this.text = text;
@@ -139,7 +139,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return lines + (fields == one || fields == other ? 1 : 0);
     }
 
-    /** Leaves out empty fields at the end until there are so many. */
+    /** Drops trailing empty fields, down to the given size. */
     void shorten(int size) {
         while (count > size && start(count - 1) == ends[count - 1]) {
             count--;
@@ -156,7 +156,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return true;
     }
 
-    /** Whether all of it is ASCII that JSON takes as it is. */
+    /** Whether the row is ASCII that needs no escaping in JSON. */
     boolean isPlain() {
         return isAscii && isPlain;
     }
@@ -182,7 +182,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return fields;
     }
 
-    /** Copies a field, and returns where the next one begins. */
+    /** Copies a field, and returns the offset after it in the target. */
     int copy(int index, byte[] target, int offset) {
         int start = start(index);
         System.arraycopy(bytes, start, target, offset, ends[index] - start);
@@ -190,8 +190,8 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     }
 
     /**
-     * Returns fields joined by a separator, or null when a part of a key has to be looked at: it is
-     * empty, begins or ends with a blank, or is not the first and has the separator in it.
+     * Returns fields joined by a separator, or null if one needs the slow path: it is empty, starts
+     * or ends with a space, or contains the separator and is not the first.
      */
     byte @Nullable [] join(int[] fields, byte separator) {
         int length = fields.length - 1;
@@ -217,7 +217,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return joined;
     }
 
-    /** Returns how many bytes all fields have. */
+    /** Returns the total length of all fields in bytes. */
     int length() {
         return count == 0 ? 0 : ends[count - 1];
     }

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the rows of a table, and goes on behind a row whose quotes are wrong. */
+/**
+ * Iterates over the rows of a CSV file. After a quoting error, it restarts the parser on the line
+ * after the bad row's first line.
+ */
 final class CsvRows implements Closeable {
 
     private final CsvText text;
@@ -49,7 +52,7 @@ final class CsvRows implements Closeable {
                 .iterator();
     }
 
-    /** Returns the next row that is not blank, which stays the next one. */
+    /** Returns the next row that is not blank, without consuming it. */
     @Nullable CsvRow peek() throws IOException, BadRecordException {
         CsvRow next = next();
         while (next != null && next.isBlank()) {
@@ -81,7 +84,10 @@ final class CsvRows implements Closeable {
         }
     }
 
-    /** The parser wraps whatever is thrown inside it, so not every failure is one of syntax. */
+    /**
+     * Classifies a parser failure. The parser wraps every exception, so it may not be a syntax
+     * error.
+     */
     private BadRecordException failure(CsvParseException failure) {
         Throwable cause = failure.getCause();
         if (cause instanceof OutOfMemoryError) {
@@ -109,7 +115,7 @@ final class CsvRows implements Closeable {
         return row;
     }
 
-    /** Returns where the current row begins, in words. */
+    /** Returns the position of the current row, for messages. */
     String place() {
         return "line " + line();
     }

@@ -2,15 +2,15 @@ package dev.logkv.cli.record;
 
 import java.util.List;
 
-/** Which columns a CSV file needs to hold certain records, so that none loses anything. */
+/** The columns that a CSV export needs to represent a set of records without loss. */
 public sealed interface CsvShape {
 
     /**
-     * Every value is a line of one table, and certain columns of it make the key. Some lines may
-     * lack columns.
+     * Every value is a row of one table, and the key can be rebuilt from its columns. Rows may lack
+     * columns.
      *
-     * @param names of all columns
-     * @param key names of those that make the key, or none if only the values are written
+     * @param names all columns
+     * @param key the key columns, or none if only the values are written
      */
     record Table(List<String> names, List<String> key) implements CsvShape {}
 

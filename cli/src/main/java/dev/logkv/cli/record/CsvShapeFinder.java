@@ -3,25 +3,25 @@ package dev.logkv.cli.record;
 import dev.logkv.cli.console.KeyText;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the shape by looking at every record once. For one thread. */
+/** Determines the {@link CsvShape} of a set of records in one pass. Not thread-safe. */
 public final class CsvShapeFinder {
 
     private boolean isText = true;
     private @Nullable TableFinder table = new TableFinder();
     private boolean hasColumns;
 
-    /** Looks at a record; false when nothing more can be learned. */
+    /** Inspects a record, and returns false once further records cannot change the result. */
     public boolean look(byte[] key, byte[] value) {
         if (table != null && !table.look(key, value)) {
             hasColumns = table.isAtLine();
             table = null;
         }
-        // The value of a line of a table is text, and so is the key that it has.
+        // A table row is always text, and so is the key built from it.
         isText = isText && (table != null || (KeyText.isUtf8(key) && KeyText.isUtf8(value)));
         return isText;
     }
 
-    /** Returns the shape that holds all records looked at. */
+    /** Returns the shape that fits all inspected records. */
     public CsvShape shape() {
         if (!isText) {
             hasColumns = false;
@@ -33,8 +33,8 @@ public final class CsvShapeFinder {
     }
 
     /**
-     * Returns whether values are lines of a table, as far as was looked. There may be no shape of a
-     * table all the same, for the sake of the keys or of the order of the columns.
+     * Returns whether the inspected values are table rows. The keys or the column order may still
+     * rule out a table shape.
      */
     public boolean hasColumns() {
         return hasColumns;

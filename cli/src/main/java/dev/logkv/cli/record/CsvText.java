@@ -8,9 +8,9 @@ import java.io.Reader;
 import java.util.Arrays;
 
 /**
- * The bytes of a file, each as one character, so that a field that is not UTF-8 is known by its
- * line. Keeps what was read since the row before the last one: a parser that gives up on a row can
- * begin again behind its first line. For one thread.
+ * Feeds a file to the CSV parser as one character per byte, so that invalid UTF-8 can be reported
+ * with its line. Retains recent input, so that parsing can restart after the first line of a
+ * malformed row. Not thread-safe.
  */
 final class CsvText extends Reader {
 
@@ -23,12 +23,14 @@ final class CsvText extends Reader {
     private final int fieldBytesMax;
     private byte[] recent = new byte[2 * CHUNK_BYTES];
 
-    /** How many bytes of {@link #recent} there are, and how many were handed out. */
+    /** The number of valid bytes in {@link #recent}, and how many the parser has received. */
     private int length;
 
     private int served;
 
-    /** Where the part begins that was handed out last, and what is kept for certain. */
+    /**
+     * The offsets of the last chunk passed to the parser, and of the data that must be retained.
+     */
     private int lastPart;
 
     private int kept;
@@ -49,17 +51,17 @@ final class CsvText extends Reader {
         return fieldBytesMax;
     }
 
-    /** Is told that the parser has come to the end of a row. */
+    /** Called when the parser reaches the end of a row. */
     void rowDone() {
         isRowDone = true;
     }
 
-    /** Whether the present row has reached the limit. The parser gives up one read before it. */
+    /** Whether the current row has reached the limit. The parser gives up one read earlier. */
     boolean isTooLong() {
         return length >= fieldBytesMax - CHUNK_BYTES;
     }
 
-    /** Whether the text that is kept goes on beyond this line. */
+    /** Whether the retained text extends beyond the given line. */
     boolean hasEndOf(long wanted) {
         long current = line;
         for (int i = 0; i < length && current <= wanted; i++) {
@@ -68,7 +70,7 @@ final class CsvText extends Reader {
         return current > wanted;
     }
 
-    /** Whether the parser has asked for more than there is. */
+    /** Whether the parser has reached the end of the input. */
     boolean isAtEnd() {
         return isAtEnd;
     }
@@ -76,7 +78,7 @@ final class CsvText extends Reader {
     @Override
     public int read(char[] target, int offset, int size) throws IOException {
         if (isRowDone) {
-            // The row that is being read began in the last part, or after it.
+            // The current row began in the last chunk or later.
             kept = lastPart;
             isRowDone = false;
         }
@@ -111,7 +113,7 @@ final class CsvText extends Reader {
     private void forget(int count) {
         kept = 0;
         if (count == 0) {
-            return; // or a long row would be copied onto itself with each part of it
+            return; // otherwise a long row would be copied onto itself for every chunk
         }
         for (int i = 0; i < count; i++) {
             line += isLineEnd(i) ? 1 : 0;
@@ -123,17 +125,17 @@ final class CsvText extends Reader {
         lastPart -= count;
     }
 
-    /** Whether a line ends with this byte: a carriage return and a newline are one end. */
+    /** Whether this byte ends a line; CRLF counts once. */
     private boolean isLineEnd(int index) {
         byte b = recent[index];
         return b == '\r' || (b == '\n' && (index == 0 ? before : recent[index - 1]) != '\r');
     }
 
     /**
-     * Goes back, or on, to the line behind this one. The parser must have come to this line, and to
-     * the end of no row that begins in it or later.
+     * Repositions, backwards or forwards, to the line after the given one. The parser must have
+     * reached that line, and must not have completed a row that starts in or after it.
      *
-     * @throws BadRecordException if a line that is passed over is too long
+     * @throws BadRecordException if a skipped line is too long
      */
     void resumeAfter(long lastLine) throws IOException, BadRecordException {
         int start = 0;

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The log of the teaching engine that LogKV grew from: entries one after the other, big-endian,
- * without a checksum. The last entry of a key is its newest value.
+ * Reads the log of the teaching engine that LogKV grew from: consecutive big-endian entries without
+ * checksums. The last entry of a key is its newest value.
  *
  * <pre>timestamp_ms u64 | key_size u16 | value_size u32 | key | value</pre>
  *
- * The time is not kept. A last entry that ends before its sizes say was torn by a crash; it is left
- * out, and {@link #tornTail} says where it began.
+ * The timestamp is discarded. A truncated last entry is a torn tail: it is skipped, and {@link
+ * #tornTail} returns its offset.
  */
 public final class ElixirLogRecords implements RecordReader {
 
@@ -50,7 +50,7 @@ public final class ElixirLogRecords implements RecordReader {
         if (valueBytes > LogKV.VALUE_BYTES_MAX) {
             return skipTooLong(keyBytes, valueBytes);
         }
-        // Grows with what is really there, so a size that is nonsense costs no memory.
+        // readNBytes allocates as it reads, so a corrupt size costs no memory.
         key = in.readNBytes(keyBytes);
         value = in.readNBytes((int) valueBytes);
         if (key.length < keyBytes || value.length < valueBytes) {
@@ -61,7 +61,7 @@ public final class ElixirLogRecords implements RecordReader {
         return true;
     }
 
-    /** Tells an entry that is too long from one that is torn: the bytes are there. */
+    /** Skips an oversized entry. If the input ends inside it, it is a torn tail instead. */
     private boolean skipTooLong(int keyBytes, long valueBytes)
             throws IOException, BadRecordException {
         long bytes = keyBytes + valueBytes;
@@ -78,7 +78,7 @@ public final class ElixirLogRecords implements RecordReader {
         throw BadRecordException.valueTooLong(place(), valueBytes);
     }
 
-    /** Returns where the torn last entry begins, in bytes, if the reader has come to one. */
+    /** Returns the byte offset of the torn last entry, if the reader has reached one. */
     public OptionalLong tornTail() {
         return isTorn ? OptionalLong.of(start) : OptionalLong.empty();
     }

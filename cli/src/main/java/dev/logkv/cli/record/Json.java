@@ -15,13 +15,13 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
-/** The JSON parser and writer, with the limits of this package. */
+/** Creates JSON parsers and generators with this package's limits, and words their errors. */
 final class Json {
 
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    // A writer ends a record, not the stream that it goes to.
+                    // Closing a generator ends one record, not the underlying stream.
                     .disable(
                             StreamWriteFeature.AUTO_CLOSE_TARGET,
                             StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
@@ -50,7 +50,7 @@ final class Json {
         return FACTORY.createGenerator(ObjectWriteContext.empty(), target);
     }
 
-    /** Returns what is wrong with JSON text, in words and with the column. */
+    /** Returns a user-facing description of a JSON error, with its column. */
     static String problem(JacksonException failure) {
         if (failure instanceof StreamConstraintsException) {
             return exceededLimit(failure.getOriginalMessage());

@@ -12,12 +12,12 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Walks over the lines of a file that has a JSON object on each, in UTF-8. Empty lines are passed
- * over. Starts before the first line. For one thread.
+ * Iterates over a UTF-8 file with one JSON object per line, skipping empty lines. Starts before the
+ * first line. Not thread-safe.
  */
 class JsonLines implements Closeable {
 
-    /** Takes the members of an object, one after the other. */
+    /** Receives the members of an object in order. */
     @FunctionalInterface
     interface Members {
 
@@ -72,12 +72,12 @@ class JsonLines implements Closeable {
         return b == ' ' || b == '\t' || b == '\r';
     }
 
-    /** Returns the bytes of the current line; the caller's to keep. */
+    /** Returns the bytes of the current line, which the caller may keep. */
     byte[] line() {
         return line;
     }
 
-    /** Hands out the members of the object on the current line. */
+    /** Passes each member of the current object to a callback. */
     void members(Members members) throws BadRecordException {
         if (isUtf16()) {
             throw bad("UTF-16 text; save the file as UTF-8");
@@ -106,7 +106,7 @@ class JsonLines implements Closeable {
         }
     }
 
-    /** Whether the line begins with the mark of UTF-16, or with half a character of it. */
+    /** Whether the line starts with a UTF-16 byte order mark or looks like UTF-16 text. */
     private boolean isUtf16() {
         int first = Byte.toUnsignedInt(line[0]);
         int second = line.length == 1 ? '\n' : Byte.toUnsignedInt(line[1]);
@@ -124,7 +124,7 @@ class JsonLines implements Closeable {
         return bytes;
     }
 
-    /** Returns the bytes that a member of the current line has as hexadecimal digits. */
+    /** Decodes a hexadecimal member of the current line. */
     byte[] hexBytes(String name, String digits) throws BadRecordException {
         try {
             return HexFormat.of().parseHex(digits);
@@ -133,12 +133,12 @@ class JsonLines implements Closeable {
         }
     }
 
-    /** Returns the failure that the current line causes. */
+    /** Returns a skippable failure for the current line. */
     BadRecordException bad(String problem) {
         return BadRecordException.at(place(), problem);
     }
 
-    /** Returns where the current line is in the file, in words. */
+    /** Returns the position of the current line, for messages. */
     String place() {
         return in.place();
     }

@@ -6,12 +6,12 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over JSON objects that are the items of an array, or take several lines each. Such an
- * object is put on one line, without the white space between its parts; another one stays as it is.
+ * Iterates over JSON objects that are array elements or span several lines. A multi-line object is
+ * compacted onto one line; others are returned unchanged.
  */
 final class JsonObjects extends JsonLines {
 
-    /** What a value ends before, and begins after. */
+    /** The characters that delimit JSON values. */
     private static final String PARTS = "{}[],:\"";
 
     private long line = 1;
@@ -46,7 +46,7 @@ final class JsonObjects extends JsonLines {
         return b == '{' ? object() : rest(b);
     }
 
-    /** Returns an item of an array that is something else, or what is left of a line. */
+    /** Returns an array element that is not an object, or the rest of the line. */
     private byte[] rest(int first) throws IOException, BadRecordException {
         var rest = new ByteArrayOutputStream();
         boolean isText = false;

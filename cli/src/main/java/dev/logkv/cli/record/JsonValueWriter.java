@@ -10,15 +10,15 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Writes values that are JSON objects as they are, one on each line, and leaves out the keys. An
- * import with key members reads them.
+ * Writes JSON object values unchanged, one per line, without their keys. An import with {@code
+ * --key} reads them back.
  */
 public final class JsonValueWriter implements RecordWriter {
 
     private final OutputStream out;
     private final ColumnCutter columns = new ColumnCutter();
 
-    /** The stream is the writer's to close. */
+    /** Creates a writer, which takes ownership of the stream. */
     public JsonValueWriter(OutputStream out) {
         this.out = new BufferedOutputStream(out, 64 << 10);
     }
@@ -26,7 +26,7 @@ public final class JsonValueWriter implements RecordWriter {
     /**
      * Writes the value of a record.
      *
-     * @throws IOException also if it is no JSON object, or would not be the same when it is read
+     * @throws IOException also if the value is not a JSON object that would read back unchanged
      */
     @Override
     public void write(byte[] key, byte[] value) throws IOException {

@@ -13,14 +13,12 @@ public final class JsonlRecordWriter implements RecordWriter {
     private final OutputStream out;
     private final boolean isHex;
 
-    /** The stream is the writer's to close. */
+    /** Creates a writer, which takes ownership of the stream. */
     public JsonlRecordWriter(OutputStream out) {
         this(out, false);
     }
 
-    /**
-     * @param isHex whether text is written as hexadecimal digits too
-     */
+    /** Creates a writer that, with {@code isHex}, writes text in hexadecimal too. */
     public JsonlRecordWriter(OutputStream out, boolean isHex) {
         this.isHex = isHex;
         this.out = new BufferedOutputStream(out, 64 << 10);

@@ -12,11 +12,11 @@ import java.util.Set;
 import tools.jackson.core.JsonToken;
 
 /**
- * JSON objects in UTF-8, one on each line, or the items of an array, or on several lines each.
+ * Reads records from UTF-8 JSON objects: one per line, array elements, or multi-line objects.
  *
- * <p>With key members the key is their values joined by {@code /}, and the value is the line as it
- * stands. Without them a line is {@code {"key":"...","value":"..."}}, each of them text, or under
- * the names of {@link BytesName} hexadecimal digits. Other members are then dropped with a warning.
+ * <p>With key members, the key is their joined values, and the value is the whole object. Without
+ * them, each object is {@code {"key":"...","value":"..."}}, as text or, under the names of {@link
+ * BytesName}, in hexadecimal. Other members are then dropped with a warning.
  */
 public final class JsonlRecords implements RecordReader {
 
@@ -74,7 +74,7 @@ public final class JsonlRecords implements RecordReader {
         return true;
     }
 
-    /** Returns the members that are text, numbers or truth values, as text. */
+    /** Returns the string, number and boolean members as text. */
     private Map<String, String> members() throws BadRecordException {
         var members = new LinkedHashMap<String, String>();
         unused.clear();

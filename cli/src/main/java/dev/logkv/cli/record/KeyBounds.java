@@ -4,17 +4,17 @@ import dev.logkv.Range;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Ranges of keys that must meet several bounds. */
+/** Combines prefix, lower and upper bounds into one key range. */
 public final class KeyBounds {
 
     private KeyBounds() {}
 
     /**
-     * Returns the range of the keys that meet all bounds.
+     * Returns the range of the keys that match all bounds.
      *
-     * @param prefix what keys begin with, or null for no such bound
-     * @param from the least key, or null
-     * @param to the first key that is too great, or null
+     * @param prefix the key prefix, or null
+     * @param from the inclusive lower bound, or null
+     * @param to the exclusive upper bound, or null
      */
     public static Range range(
             byte @Nullable [] prefix, byte @Nullable [] from, byte @Nullable [] to) {
@@ -36,7 +36,9 @@ public final class KeyBounds {
         return Arrays.compareUnsigned(a, b) <= 0 ? a : b;
     }
 
-    /** Returns whether the bounds of a range exclude no key: somebody may have left one empty. */
+    /**
+     * Returns whether a range covers every key, as it does if a bound was left empty by mistake.
+     */
     public static boolean excludeNothing(Range range) {
         byte[] from = range.from();
         return range.to() == null && (from == null || from.length == 0);

@@ -4,25 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The columns whose values, joined by {@value #SEPARATOR}, are the key of a record. Only values
- * that an import accepts in a key count; see {@link KeyRule}.
+ * Infers which columns of a row, joined by {@value #SEPARATOR}, form its key. Only values that an
+ * import accepts in a key qualify; see {@link KeyRule}.
  */
 public final class KeyColumns {
 
     static final String SEPARATOR = "/";
 
-    /** How many choices are kept; an honest table has one, or a few more in its first line. */
+    /** The most candidates to keep. A typical table has one, or a few in its first row. */
     private static final int GUESSES_MAX = 64;
 
-    /** How long they are looked for: a table of equal values would take for ever. */
+    /** Bounds the search, which is exponential for a row of equal values. */
     private static final int SEARCH_STEPS_MAX = 100_000;
 
-    /** Half a character, which no key in UTF-8 has. */
+    /** An unpaired surrogate, which no UTF-8 key contains. */
     private static final String NO_KEY = "\ud800";
 
     private KeyColumns() {}
 
-    /** Returns the key that these values make, or text that is no key if an import refuses them. */
+    /**
+     * Returns the key built from these values, or an impossible key if an import would reject them.
+     */
     static String join(int[] indexes, List<String> values) {
         var key = new StringBuilder();
         for (int i = 0; i < indexes.length; i++) {
@@ -40,7 +42,7 @@ public final class KeyColumns {
                 && !(isLater && value.contains(SEPARATOR));
     }
 
-    /** Returns choices of columns that make this key, the first {@value #GUESSES_MAX} of them. */
+    /** Returns up to {@value #GUESSES_MAX} column sequences that produce this key. */
     static List<int[]> guess(String key, List<String> values) {
         var search = new Search(key, values);
         search.from(0);

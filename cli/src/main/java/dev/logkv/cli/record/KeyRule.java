@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the key of a record is made of the values of its columns or members.
+ * How an import builds the key of a record from its columns or members.
  *
- * @param columns whose values make the key, in their order; empty if the records bring their keys
- * @param separator between the values. It is not escaped, so only the first value may have it in
- *     it: then no two records that differ in these columns have one key.
- * @param forms what is made of the values of some columns before, by the name of the column
+ * @param columns the key columns in order; empty if the records have their own keys
+ * @param separator joins the values. It is not escaped, so only the first value may contain it;
+ *     records that differ in these columns then never share a key.
+ * @param forms transformations of the values, by column name
  */
 public record KeyRule(List<String> columns, String separator, Map<String, Form> forms) {
 
@@ -39,7 +39,10 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         }
     }
 
-    /** A value that is valid in two ways. It ends the import, since it is not malformed. */
+    /**
+     * Thrown for a value with two valid readings. It is not malformed, so it ends the import
+     * instead of being skipped.
+     */
     public static final class AmbiguousValue extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1L;
@@ -50,7 +53,7 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         }
     }
 
-    /** What stands between the values unless somebody says otherwise. */
+    /** The default separator. */
     public static final String SEPARATOR = KeyColumns.SEPARATOR;
 
     /** Makes a rule that takes the values as they are. */
@@ -58,7 +61,7 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         return new KeyRule(columns, SEPARATOR, Map.of());
     }
 
-    /** Returns the key of a plain row, or null when its values have to be looked at one by one. */
+    /** Returns the key of a plain row, or null if its values must be checked one by one. */
     byte @Nullable [] plainKey(CsvRow row, int[] fields) {
         boolean isPlain = forms.isEmpty() && separator.length() == 1 && separator.charAt(0) < 0x80;
         return isPlain ? row.join(fields, (byte) separator.charAt(0)) : null;

@@ -54,7 +54,7 @@ final class LdbRecords implements RecordReader {
     /**
      * Begins at the first line.
      *
-     * @param isScan whether the user has said that there is no last line with the count
+     * @param isScan whether the user chose ldb-scan, which has no final count line
      */
     LdbRecords(InputStream in, boolean isScan, ReadOptions options) throws IOException {
         writeTimes = new WriteTimes(options.ldbTtl());

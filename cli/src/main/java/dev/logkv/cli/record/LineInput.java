@@ -74,7 +74,7 @@ final class LineInput implements Closeable {
         return isTerminated;
     }
 
-    /** Returns the line that is being read or was read last, in words. */
+    /** Returns the position of the current line, for messages. */
     String place() {
         return "line " + number;
     }

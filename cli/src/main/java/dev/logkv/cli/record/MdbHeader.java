@@ -72,7 +72,7 @@ record MdbHeader(
         return text;
     }
 
-    /** Returns what messages call the database. */
+    /** Returns the name of the database for messages. */
     String label() {
         return database == null ? "the main database" : "database '" + Excerpt.of(database) + "'";
     }

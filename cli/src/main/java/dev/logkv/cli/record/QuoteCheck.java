@@ -20,15 +20,15 @@ final class QuoteCheck {
                         && separator != ';';
     }
 
-    /** Takes the header, whose quotes show that the writer uses quoting. */
+    /** Inspects the header, whose quotes show that the writer uses quoting. */
     void header(CsvRow row) {
         isInDoubt &= !row.hasQuotes();
     }
 
     /**
-     * Takes a row.
+     * Inspects a row.
      *
-     * @throws BadRecordException if its lines could be rows of their own
+     * @throws BadRecordException if a quote joins lines that could each be a row
      */
     void check(CsvRow row, long line, CsvHeader header) throws BadRecordException {
         if (!isInDoubt || !row.hasQuotes()) {

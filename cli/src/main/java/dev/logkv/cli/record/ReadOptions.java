@@ -5,17 +5,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user says of a file. The rest is seen from its beginning.
+ * The user's options for reading a file. Anything unspecified is detected.
  *
- * @param format of the file, or null
- * @param encoding of its text, or null
- * @param separator between the fields of a table, or null
- * @param hasHeader whether a table names its columns
- * @param linesToSkip before the table begins
+ * @param format the file format, or null
+ * @param encoding the text encoding, or null
+ * @param separator the field separator of a table, or null
+ * @param hasHeader whether a table has a header
+ * @param linesToSkip the number of lines before the table
  * @param quotes what a quote at the start of a field means
- * @param hasDuplicateRule whether the user has chosen what happens to records with equal keys
- * @param ldbTtl the TTL of the RocksDB database that was dumped: zero if it is unlimited, null if
- *     its values have no write times
+ * @param hasDuplicateRule whether the user has chosen how to handle duplicate keys
+ * @param ldbTtl the TTL of the dumped RocksDB database: zero if unlimited, null if its values have
+ *     no write times
  */
 public record ReadOptions(
         @Nullable RecordFormat format,
@@ -37,11 +37,11 @@ public record ReadOptions(
         TEXT
     }
 
-    /** Says nothing. */
+    /** No options: everything is detected. */
     public static final ReadOptions NONE =
             new ReadOptions(null, null, null, true, 0, Quotes.UNKNOWN, false, null);
 
-    /** Whether something is said that only a table can have. */
+    /** Whether any option is set that applies only to tables. */
     boolean isOfTable() {
         return separator != null || !hasHeader || linesToSkip > 0 || quotes != Quotes.UNKNOWN;
     }
@@ -51,7 +51,7 @@ public record ReadOptions(
         return quotes == Quotes.TEXT ? Character.MAX_VALUE : '"';
     }
 
-    /** Returns the same with tabs as the separator, unless another one is said. */
+    /** Returns these options with tab as the default separator. */
     ReadOptions withTabs() {
         return separator == null
                 ? new ReadOptions(

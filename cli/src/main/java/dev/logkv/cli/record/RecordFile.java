@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that was begun to be read, after it was found out what it is.
+ * An open record file whose compression, encoding and format have been detected.
  *
- * @param records to be closed by the caller
- * @param key how its keys are made
- * @param detected what was found out from its beginning, if it is not as in most files
+ * @param records the reader, which the caller must close
+ * @param key how keys are built
+ * @param detected notes on anything unusual that was detected
  */
 public record RecordFile(RecordReader records, KeyRule key, List<String> detected) {
 
@@ -24,12 +24,12 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*[\"}]");
 
     /**
-     * Begins to read.
+     * Detects the format of a file and opens a reader for it.
      *
-     * @param path of the file, which may tell the format
-     * @param again the same file once more, or null if it can only be read once
+     * @param path the file name, a hint for the format
+     * @param again a second stream over the same file, or null if it can be read only once
      * @throws IllegalArgumentException if the key or the options do not fit the file
-     * @throws BadRecordException if it cannot be read
+     * @throws BadRecordException if the file cannot be read
      */
     public static RecordFile open(
             Path path,
@@ -72,7 +72,7 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
                 RecordReaders.create(format, start.all(), key, options), key, remarks);
     }
 
-    /** Says how the records so far were read, where it is not as in most files. */
+    /** Describes anything unusual about how the records so far were read. */
     public List<String> remarks() {
         return Stream.concat(detected.stream(), records.remarks().stream()).toList();
     }
@@ -98,8 +98,8 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
     }
 
     /**
-     * Whether the second line begins another object, or the only one ends the first. Where the name
-     * of the file says so, the second may be malformed.
+     * Whether the sample is JSON lines: the second line starts another object, or the only line is
+     * a complete one. If the file name says JSON lines, the second line may be malformed.
      */
     private static boolean isLines(String text, RecordFormat named) {
         List<String> lines = text.lines().filter(line -> !line.isBlank()).limit(2).toList();
@@ -107,7 +107,7 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
         if (lines.size() == 1) {
             return isFirstWhole;
         }
-        // The lines of old Macs have another end, and are read as objects.
+        // Files with CR line endings are read as multi-line objects.
         return text.contains("\n")
                 && (lines.getLast().stripLeading().startsWith("{")
                         || (isFirstWhole && named == RecordFormat.JSONL));

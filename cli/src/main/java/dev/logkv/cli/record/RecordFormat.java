@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The formats of files that records come from. */
+/** The file formats of import and export. */
 public enum RecordFormat {
     /** Comma-separated values, or with another separator; see {@link CsvRecords}. */
     CSV("csv"),
@@ -35,7 +35,7 @@ public enum RecordFormat {
         return label;
     }
 
-    /** Returns the format that a file's name tells, or CSV when it tells none. */
+    /** Returns the format that a file's extension implies; the default is CSV. */
     public static RecordFormat ofFile(@Nullable Path file) {
         String name = file == null ? "" : file.toString().toLowerCase(Locale.ROOT);
         return name.endsWith(".jsonl") || name.endsWith(".ndjson") ? JSONL : CSV;

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the records of a file, each a key and a value. Starts before the first record. For one
- * thread.
+ * An iterator over the key-value records of a file. Starts before the first record. Not
+ * thread-safe.
  */
 public interface RecordReader extends Closeable {
 
@@ -30,12 +30,12 @@ public interface RecordReader extends Closeable {
         }
     }
 
-    /** Says what was seen of the file that is not as in most files. */
+    /** Describes anything unusual that was detected in the file. */
     default List<String> remarks() {
         return List.of();
     }
 
-    /** Returns what the records read so far have lost, or what may have been misread. */
+    /** Returns warnings about data that was dropped or may have been misread so far. */
     default List<String> warnings() {
         return List.of();
     }
@@ -50,12 +50,12 @@ public interface RecordReader extends Closeable {
         return null;
     }
 
-    /** Returns where the current record is in the file, in words. */
+    /** Returns the position of the current record, for messages. */
     String place();
 
-    /** Returns the key of the current record; the caller's to keep. */
+    /** Returns the key of the current record, which the caller may keep. */
     byte[] key();
 
-    /** Returns the value of the current record; the caller's to keep. */
+    /** Returns the value of the current record, which the caller may keep. */
     byte[] value();
 }

@@ -3,7 +3,7 @@ package dev.logkv.cli.record;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** Writes records to a file. For one thread. */
+/** Writes key-value records to a file. Not thread-safe. */
 public interface RecordWriter extends Closeable {
 
     /** Writes one record. */

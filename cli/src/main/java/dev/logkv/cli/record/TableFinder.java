@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the one table that records are lines of, as an import of CSV stores them, and the columns
- * that make their keys. For one thread.
+ * Checks whether all records are rows of one table, as a CSV import stores them, and infers the key
+ * columns. Not thread-safe.
  */
 final class TableFinder {
 
@@ -21,17 +21,17 @@ final class TableFinder {
     private @Nullable List<String> names;
     private boolean isAtLine;
 
-    /** Columns that could make the key: their names, and where they are in the present line. */
+    /** The candidate key columns: their names, and their indexes in the current row. */
     private List<List<String>> keys = List.of();
 
     private List<int[]> positions = List.of();
 
-    /** Whether the value of the last record was a line of a table. */
+    /** Whether the last value was a table row. */
     boolean isAtLine() {
         return isAtLine;
     }
 
-    /** Looks at a record; false when there is no such table. */
+    /** Inspects a record, and returns false once the records cannot form such a table. */
     boolean look(byte[] key, byte[] value) {
         isAtLine = line.cut(value);
         if (!isAtLine || hasAbsenceAsText()) {
@@ -56,7 +56,7 @@ final class TableFinder {
         return !keys.isEmpty();
     }
 
-    /** Whether some text is the one that stands for a column that is absent. */
+    /** Whether a column has the literal text that marks an absent column. */
     private boolean hasAbsenceAsText() {
         byte[] texts = line.texts();
         for (int i = 0; i < line.count(); i++) {
@@ -69,9 +69,8 @@ final class TableFinder {
     }
 
     /**
-     * Whether an import would make a key of these columns. It takes no empty ones, leaves out the
-     * blanks around them, and takes none that have the separator in them, for others could make the
-     * same key.
+     * Whether an import would rebuild this key from these columns. It rejects empty values, strips
+     * surrounding spaces, and rejects values with the separator, which could make keys collide.
      */
     private boolean isKey(int[] columns, byte[] key) {
         int matched = 0;
@@ -124,33 +123,36 @@ final class TableFinder {
         }
     }
 
-    /** Whether a name in the first line is read as it is. */
+    /** Whether a name survives a round trip through a header line. */
     private static boolean isHeader(String name) {
         return !name.isEmpty() && name.equals(name.strip());
     }
 
-    /** Whether the option of an import, which lists names with commas, can say it. */
+    /** Whether a name can be passed in the comma-separated list of --key. */
     private static boolean isNameable(String name) {
         return !name.contains(",") && !name.contains("\"");
     }
 
-    /** Finds the columns of the keys in lines of other columns. A line without them has no key. */
+    /**
+     * Locates the candidate keys after the columns have changed, dropping those with a missing
+     * column.
+     */
     private void locateKeys(List<String> columns) {
         keys.removeIf(key -> !columns.containsAll(key));
         positions = new ArrayList<>();
         keys.forEach(key -> positions.add(key.stream().mapToInt(columns::indexOf).toArray()));
     }
 
-    /** Returns the table, or null when the records are no lines of one. */
+    /** Returns the table, or null if the records do not form one. */
     CsvShape.@Nullable Table found() {
         List<String> columns = order.columns();
-        // An empty line of a table of one column would be passed over when it is read.
+        // In a one-column table, an empty row would be skipped on import.
         return columns == null || columns.size() < 2 || !areReadBack(columns)
                 ? null
                 : new CsvShape.Table(columns, keys.getFirst());
     }
 
-    /** Readers leave out blanks around names, and a last column without a name. */
+    /** Readers strip spaces around names, and drop an unnamed last column. */
     private static boolean areReadBack(List<String> columns) {
         return !columns.getLast().isEmpty()
                 && columns.stream().allMatch(name -> name.equals(name.strip()));

@@ -2,13 +2,13 @@ package dev.logkv.cli.record;
 
 import java.util.List;
 
-/** Writes the rows of a table as {@link Columns} does, but quickly, if JSON needs no escapes. */
+/** A fast path of {@link Columns#encode} for rows that need no JSON escapes. */
 final class TableJson {
 
     private static final int OPEN = 1;
     private static final int CLOSE = 2;
 
-    /** What stands before each value. */
+    /** The bytes that precede each value. */
     private final byte[][] starts;
 
     private final int startBytes;
@@ -32,7 +32,7 @@ final class TableJson {
         startBytes = bytes;
     }
 
-    /** Returns the bytes that are stored of a row that is plain. */
+    /** Returns the stored form of a plain row. */
     byte[] encode(CsvRow row) {
         byte[] json = new byte[startBytes + row.length() + CLOSE];
         int at = 0;

@@ -13,15 +13,15 @@ import java.util.Arrays;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out how the text of a file is encoded. */
+/** Detects the character encoding of a file. */
 final class TextEncoding {
 
-    /** Of UTF-16 text in most scripts, at least one byte of so many is the zero of a character. */
+    /** In UTF-16 text of most scripts, at least one in this many bytes is zero. */
     private static final int ZEROS_MIN = 8;
 
     private TextEncoding() {}
 
-    /** Returns the encoding that marks or zeros show, or null if there are none. */
+    /** Returns the encoding that a byte order mark or a pattern of zero bytes shows, or null. */
     static @Nullable Charset ofBeginning(byte[] start) {
         int mark = start.length < Integer.BYTES ? 0 : ByteBuffer.wrap(start).getInt();
         if (mark == 0xfffe_0000 || mark == 0x0000_feff) {
@@ -48,23 +48,23 @@ final class TextEncoding {
         return odd == 0 && even > start.length / ZEROS_MIN ? StandardCharsets.UTF_16BE : null;
     }
 
-    /** In UTF-8 it has none: there it names columns, and only values may be bytes of all kinds. */
+    /** In UTF-8, the first line is a header and has no zero; only values may be binary. */
     private static boolean hasZeroInFirstLine(byte[] start) {
         for (int i = 0; i < start.length; i++) {
             if (start[i] == 0) {
                 return true;
             }
             if (start[i] == '\n') {
-                return i + 1 < start.length && start[i + 1] == 0; // of the end of the line
+                return i + 1 < start.length && start[i + 1] == 0; // the second byte of the newline
             }
         }
         return false;
     }
 
     /**
-     * Looks through text that should be UTF-8, to its end.
+     * Scans presumed UTF-8 text to its end.
      *
-     * @param isWhole whether it ends there, and not perhaps inside of a character
+     * @param isWhole false if the input is a sample, which may end inside a character
      */
     static Check check(InputStream in, boolean isWhole) throws IOException {
         var check = new Check();
@@ -74,19 +74,19 @@ final class TextEncoding {
             try {
                 count = in.read(chunk, kept, chunk.length - kept);
             } catch (EOFException | ZipException e) {
-                return check; // whoever reads the records comes to this place, too
+                return check; // the record reader will hit this too, and report it
             }
             kept = check.take(chunk, kept + Math.max(0, count), isWhole && count < 0);
         }
         return check;
     }
 
-    /** What was found in text that should be UTF-8. */
+    /** The result of scanning presumed UTF-8 text. */
     static final class Check {
 
         private static final int PART_BYTES_MAX = 20;
 
-        /** Letters that all code pages for Latin script have in the same places. */
+        /** Letters that have the same byte value in all Latin code pages. */
         private static final String SHARED =
                 "\u00c4\u00c9\u00d3\u00d6\u00dc\u00df\u00e4\u00e9\u00f3\u00f6\u00fc";
 
@@ -97,14 +97,14 @@ final class TextEncoding {
         private boolean isLatin = true;
         private byte @Nullable [] part;
 
-        /** Takes a part of the text, and returns how many bytes at its end belong to the next. */
+        /** Scans a chunk, and returns how many trailing bytes carry over to the next one. */
         private int take(byte[] chunk, int length, boolean isLast) {
             ByteBuffer bytes = ByteBuffer.wrap(chunk, 0, length);
             CoderResult result;
             do {
                 int start = bytes.position();
                 result = decoder.decode(bytes, chars.clear(), isLast);
-                // A character of several bytes makes fewer chars.
+                // A multi-byte character decodes to fewer chars than bytes.
                 utf8 += bytes.position() - start - chars.position();
                 if (result.isError()) {
                     int position = bytes.position();
@@ -120,7 +120,7 @@ final class TextEncoding {
         }
 
         /**
-         * Whether this is a letter beside an ASCII letter, and the same in all likely encodings.
+         * Whether this is a letter next to an ASCII letter, and the same in all likely encodings.
          */
         private static boolean isSharedLetter(byte[] chunk, int position, int length) {
             byte before = position == 0 ? (byte) 'a' : chunk[position - 1];
@@ -156,14 +156,14 @@ final class TextEncoding {
         }
 
         /**
-         * Returns the first text that is not UTF-8 if the file has another encoding, else null. A
-         * few damaged characters among others do not make it another encoding.
+         * Returns the first non-UTF-8 text if the file has another encoding, otherwise null. A few
+         * corrupt characters in UTF-8 text do not count as another encoding.
          */
         byte @Nullable [] foreignPart() {
             return 4 * foreign > utf8 ? part : null;
         }
 
-        /** Whether every likely encoding that is not UTF-8 reads the same text. */
+        /** Whether all likely legacy encodings decode the file to the same text. */
         boolean isLatin() {
             return isLatin;
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The text of a file in UTF-8, however it was saved: compressed, or in another encoding. */
+/** The content of a file as UTF-8, after any gzip decompression and transcoding. */
 public final class TextInput extends FilterInputStream {
 
     private static final String GZIP = "1f8b";
@@ -28,12 +28,12 @@ public final class TextInput extends FilterInputStream {
     }
 
     /**
-     * Begins to read.
+     * Opens the text.
      *
-     * @param encoding of the text, or null to find out
-     * @param again the same file once more, to be looked through before; or null if it can only be
-     *     read once
-     * @throws BadRecordException if it is no text, or nobody can know what text it is
+     * @param encoding the encoding, or null to detect it
+     * @param again a second stream over the same file for detection, or null if it can be read only
+     *     once
+     * @throws BadRecordException if the file is not text, or its encoding is ambiguous
      */
     static TextInput open(Beginning raw, @Nullable Charset encoding, @Nullable InputStream again)
             throws IOException, BadRecordException {
@@ -49,7 +49,7 @@ public final class TextInput extends FilterInputStream {
         Charset found = encoding == null ? find(start, whole) : encoding;
         Charset marked = TextEncoding.ofBeginning(start.bytes());
         if (found.equals(StandardCharsets.UTF_16) && marked != null) {
-            found = marked; // the name alone does not say which of two bytes is the first
+            found = marked; // the name UTF-16 does not give the byte order
         }
         if (found.equals(StandardCharsets.UTF_8)) {
             return new TextInput(start.all(), remarks);
@@ -99,7 +99,7 @@ public final class TextInput extends FilterInputStream {
                         + "; others are windows-1250, GBK and Shift_JIS");
     }
 
-    /** Says what was seen of the file that is not as in most files. */
+    /** Returns the compression and any encoding other than UTF-8, for the summary. */
     public List<String> remarks() {
         return remarks;
     }

@@ -11,8 +11,8 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text in another encoding as UTF-8. What is no text in that encoding becomes a byte that is no
- * UTF-8 either, so that the reader behind it finds the line.
+ * Transcodes a stream to UTF-8. Invalid input becomes an invalid UTF-8 byte, so that the record
+ * reader can report its line.
  */
 final class Utf8Input extends InputStream {
 

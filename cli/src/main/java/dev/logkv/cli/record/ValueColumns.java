@@ -3,8 +3,8 @@ package dev.logkv.cli.record;
 import java.util.List;
 
 /**
- * Finds the columns of values that are lines of tables, whatever their keys are and in whatever
- * order each has its columns. For one thread.
+ * Collects the columns of flat JSON values for {@code export --values}, regardless of keys and
+ * column order. Not thread-safe.
  */
 public final class ValueColumns {
 

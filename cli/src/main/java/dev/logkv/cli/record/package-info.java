@@ -1,7 +1,7 @@
 /**
- * Records in files: read from tables, JSON and the log of the teaching engine, written as CSV and
- * JSON lines. What is written here reads back as the same keys and values. Batches of operations
- * are read, too.
+ * Readers and writers for the file formats of the command line. Records are read from CSV, JSON,
+ * dumps of RocksDB and LMDB, and the log of the teaching engine, and written as CSV or JSON lines
+ * that read back as the same keys and values. The JSON-lines format of batches is here too.
  */
 @NullMarked
 package dev.logkv.cli.record;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Completes commands, their options, and names of buckets and files where these take some. */
+/** TAB completion for the shell: commands, options, bucket names and file names. */
 final class CommandCompleter implements Completer {
 
     private static final String HELP = "help";
@@ -59,7 +59,9 @@ final class CommandCompleter implements Completer {
         }
     }
 
-    /** Returns the index of the parameter that is typed; the directory is not, and is the first. */
+    /**
+     * Returns the index of the positional parameter being typed, counting the implicit directory.
+     */
     private static int place(CommandSpec command, ParsedLine line) {
         boolean hasDirectory =
                 command.positionalParameters().stream().anyMatch(ShellCommands::isDirectory);

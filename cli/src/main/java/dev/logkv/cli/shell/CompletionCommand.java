@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
-/** Prints what makes a shell complete the command line. */
+/** The {@code completion} command: prints a completion script for bash and zsh. */
 @Command(
         name = "completion",
         header = "Print a completion script for bash and zsh.",

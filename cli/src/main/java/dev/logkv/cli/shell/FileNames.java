@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jline.reader.Candidate;
 
-/** Completes names of files. JLine has this in a module that LogKV does not need otherwise. */
+/**
+ * Completes file names. JLine's own completer is in a module that LogKV does not otherwise need.
+ */
 final class FileNames {
 
     private FileNames() {}
 
-    /** Adds what is in the directory that the beginning of a name leads to. */
+    /** Adds the entries of the directory that a partial path points into. */
     static void complete(String begun, List<Candidate> candidates) {
         String directory = begun.substring(0, begun.lastIndexOf('/') + 1);
         boolean showsHidden = begun.startsWith(".", directory.length());
@@ -28,7 +30,7 @@ final class FileNames {
         }
     }
 
-    /** A directory is not the end of a name. */
+    /** Returns a candidate; a directory is incomplete, so no space is appended to it. */
     private static Candidate candidate(String directory, Path file) {
         boolean isDirectory = Files.isDirectory(file);
         String value = directory + name(file) + (isDirectory ? "/" : "");

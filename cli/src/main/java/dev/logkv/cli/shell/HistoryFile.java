@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where the shell keeps what was typed: {@code logkv/shell_history} in the user's state directory
- * (XDG: {@code $XDG_STATE_HOME}, else {@code ~/.local/state}; on Windows {@code %LOCALAPPDATA%}),
- * for the user alone, since it holds keys and values.
+ * The shell's history file: {@code logkv/shell_history} in {@code $XDG_STATE_HOME}, {@code
+ * ~/.local/state} or, on Windows, {@code %LOCALAPPDATA%}. Only the owner may read it, because it
+ * contains keys and values.
  */
 final class HistoryFile {
 
     private HistoryFile() {}
 
-    /** Creates the file if need be; nothing is returned when that cannot be: no history then. */
+    /** Creates the file if necessary. Returns empty if that fails; no history is saved then. */
     static Optional<Path> prepare(Map<String, String> environment) {
         Path directory = stateDirectory(environment).resolve("logkv");
         Path file = directory.resolve("shell_history");

@@ -1,16 +1,16 @@
 package dev.logkv.cli.shell;
 
-/** Names of files as people type them: {@code ~/} is in their home directory. */
+/** Expands a leading {@code ~} in a path to the home directory. */
 final class HomeDirectory {
 
     private HomeDirectory() {}
 
-    /** Returns the name with the home directory in it, if it begins there. */
+    /** Returns the expanded path, or the same one if it does not start with {@code ~}. */
     static String expand(String name) {
         if (!name.equals("~") && !name.startsWith("~/")) {
             return name;
         }
-        String home = System.getenv("HOME"); // what other shells take; the JDK has its own idea
+        String home = System.getenv("HOME"); // as other shells do; user.home may differ
         return (home == null ? System.getProperty("user.home") : home) + name.substring(1);
     }
 }

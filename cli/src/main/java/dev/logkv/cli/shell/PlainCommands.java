@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code put}, {@code get} and {@code delete} in their plainest form, as scripts have them by the
- * million: they run many times as fast when nobody looks for options. For one thread.
+ * A fast path for simple {@code put}, {@code get} and {@code delete} lines in scripts. It bypasses
+ * picocli, whose parsing costs many times more than these commands. Not thread-safe.
  */
 final class PlainCommands {
 
-    /** The exit code of a command that is not so plain. */
+    /** Returned instead of an exit code if the fast path does not apply. */
     static final int NOT_PLAIN = -1;
 
     private final LogKV db;
@@ -28,8 +28,8 @@ final class PlainCommands {
     }
 
     /**
-     * Runs a command and returns its exit code, or {@link #NOT_PLAIN} when that is to be done in
-     * the usual way. So it is when anything goes wrong: the usual way says what.
+     * Runs a command and returns its exit code, or {@link #NOT_PLAIN} if the caller must run it
+     * through picocli. That includes failures, which the full command then reports.
      */
     int run(List<String> words) {
         int last = words.size() - 1;
@@ -49,7 +49,7 @@ final class PlainCommands {
         }
     }
 
-    /** Whether a word is no option, and has nothing that the JVM could not decode. */
+    /** Returns whether a word is not an option and has no undecodable character. */
     private static boolean isPlain(String word) {
         return !word.startsWith("-") && word.indexOf('\ufffd') < 0;
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Brings the results of commands to where they were to go. For one thread. */
+/** Redirects the output of shell commands to a file or a pipeline. Not thread-safe. */
 final class Results {
 
     private final Streams streams;
@@ -57,7 +57,7 @@ final class Results {
         }
     }
 
-    /** The exit code is that of the last program if the command did well, as in other shells. */
+    /** As in other shells, returns the exit code of the last program, unless the command failed. */
     private int throughPrograms(IntSupplier command, Typed.Programs programs) {
         streams.out().flush(); // the last program writes to the same place
         List<Process> started = start(programs);
@@ -65,7 +65,7 @@ final class Results {
         try (OutputStream input = new Pipe(started.getFirst().getOutputStream())) {
             exitCode = streams.sendTo(input, false, command);
         } catch (IOException | OutputFailure e) {
-            exitCode = ExitCodes.BROKEN_PIPE; // a pager that was left before the end
+            exitCode = ExitCodes.BROKEN_PIPE; // for example, the user quit a pager
         }
         int programCode = waitFor(started.getLast());
         return exitCode == ExitCodes.OK || exitCode == ExitCodes.BROKEN_PIPE
@@ -73,7 +73,10 @@ final class Results {
                 : exitCode;
     }
 
-    /** The way to a program, which tells that it has gone in one way only, unlike the JDK. */
+    /**
+     * The input of a program. Reports every write failure as a broken pipe; the JDK's messages
+     * vary.
+     */
     private static final class Pipe extends FilterOutputStream {
 
         Pipe(OutputStream input) {

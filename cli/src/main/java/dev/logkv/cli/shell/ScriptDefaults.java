@@ -7,16 +7,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Has commands say no more in a script of the shell than what a script needs. */
+/**
+ * Makes commands print less in a shell script: no summary for {@code delete}, and no counts for
+ * {@code buckets}.
+ */
 final class ScriptDefaults {
 
-    /** Options that are set, by the names of their commands. */
+    /** The flag that is set by default, by command name. */
     private static final Map<String, String> FLAGS =
             Map.of("delete", QuietArgument.QUIET, "buckets", BucketsCommand.NAMES);
 
     private ScriptDefaults() {}
 
-    /** Sets the defaults of all commands below one. */
+    /** Applies the defaults to all subcommands. */
     static void set(CommandLine commands) {
         commands.getSubcommands()
                 .forEach(

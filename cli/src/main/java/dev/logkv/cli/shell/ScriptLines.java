@@ -10,7 +10,7 @@ import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the lines of a script, and refuses an endless one. Not thread-safe. */
+/** Reads the lines of a shell script, up to a length limit. Not thread-safe. */
 final class ScriptLines {
 
     /** Room for a command with the longest value. */

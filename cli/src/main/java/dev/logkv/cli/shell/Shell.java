@@ -16,7 +16,10 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 
-/** Reads lines and runs each as a command on one open store. For one thread. */
+/**
+ * The read-eval loop of the shell: runs each input line as a command on one open store. Not
+ * thread-safe.
+ */
 final class Shell {
 
     private final LogKV db;
@@ -24,7 +27,7 @@ final class Shell {
     private final ShellCommands commands;
     private final Results results;
 
-    /** Whether nobody has typed the lines: a program may have put them together. */
+    /** Whether the input is a script, which a program may have generated from untrusted values. */
     private boolean isScript;
 
     Shell(Path directory, LogKV db, CommandContext context) {
@@ -34,7 +37,7 @@ final class Shell {
         results = new Results(streams);
     }
 
-    /** Talks to a person until they leave. */
+    /** Runs an interactive session until the user exits. */
     int converse(Terminal terminal, Optional<Path> history) {
         commands.expectPerson();
         LineReader reader = reader(terminal, history);
@@ -46,7 +49,7 @@ final class Shell {
             try {
                 run(reader.readLine("logkv> "), words -> PlainCommands.NOT_PLAIN);
             } catch (UserInterruptException e) {
-                // Ctrl-C gives up the line, as in every shell
+                // Ctrl-C discards the line, as in other shells
             } catch (EndOfFileException e) {
                 break;
             }
@@ -59,7 +62,7 @@ final class Shell {
                 LineReaderBuilder.builder()
                         .terminal(terminal)
                         .completer(new CommandCompleter(commands.model(), db::bucketNames))
-                        // a '!' in a value is a '!'
+                        // no history expansion: values may contain '!'
                         .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true);
         history.ifPresent(file -> builder.variable(LineReader.HISTORY_FILE, file));
         return builder.build();
@@ -79,7 +82,7 @@ final class Shell {
             int exitCode = run(line, plain::run);
             firstFailure = firstFailure == ExitCodes.OK ? exitCode : firstFailure;
             if (!lines.isReady()) {
-                exitCode = flush(); // somebody may wait for an answer before the next command
+                exitCode = flush(); // the sender may be waiting for the answer
                 firstFailure = firstFailure == ExitCodes.OK ? exitCode : firstFailure;
             }
         }
@@ -96,9 +99,9 @@ final class Shell {
     }
 
     /**
-     * Runs what was typed or pasted, and returns the exit code of the first that failed.
+     * Runs typed or pasted text, and returns the exit code of the first command that failed.
      *
-     * @param quick runs a command in a quicker way if there is one
+     * @param quick the fast path, which is tried first
      */
     private int run(String text, ToIntFunction<List<String>> quick) {
         List<Typed> typed;
@@ -127,7 +130,7 @@ final class Shell {
             return run(new Typed(command.asText(), new Typed.Output()), quick);
         }
         if (!isPlain && isScript) {
-            // Or a value that was not quoted could start programs and write over files.
+            // Otherwise an unquoted value could start programs or overwrite files.
             streams.say(
                     "in a script, results go to standard output; quote '>' and '|'"
                             + " if they belong to a value: "
@@ -139,7 +142,7 @@ final class Shell {
             if (exitCode != PlainCommands.NOT_PLAIN) {
                 return exitCode;
             }
-            streams.out().flush(); // what follows may be said elsewhere
+            streams.out().flush(); // later output may go to another stream
             return results.of(() -> commands.run(words), command.destination());
         } catch (RuntimeException e) {
             return commands.report(e);

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
-/** Runs commands on a store that stays open, typed by a person or read from a pipe. */
+/** The {@code shell} command: opens a store and runs commands from a terminal or a pipe. */
 @Command(
         name = "shell",
         header = "Run commands on a store that stays open.",

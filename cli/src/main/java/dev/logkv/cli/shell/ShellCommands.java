@@ -25,8 +25,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Parameters;
 
 /**
- * The commands of the command line as the shell has them: on a store that is open already, so that
- * the directory is neither typed nor mentioned, and with a few of its own.
+ * Adapts the command tree to the shell: binds it to the open store, hides the directory parameter,
+ * removes commands that do not apply, and adds {@code help} and {@code exit}.
  */
 final class ShellCommands {
 
@@ -54,12 +54,12 @@ final class ShellCommands {
                         "'help COMMAND' explains a command. Quotes and backslashes work as in sh.");
     }
 
-    /** Is told that no person types the commands. */
+    /** Configures the commands for a script. */
     void expectScript() {
         ScriptDefaults.set(commands);
     }
 
-    /** Is told that a person types the commands, and sees no exit codes. */
+    /** Configures the commands for an interactive user, who does not see exit codes. */
     void expectPerson() {
         tree.hideExitCodes();
     }
@@ -74,7 +74,7 @@ final class ShellCommands {
         return tree.execute(arguments.toArray(String[]::new));
     }
 
-    /** Whether a command has nothing to do without a key, which is its first argument. */
+    /** Returns whether a command takes a key as its first argument. */
     boolean beginsWithKey(String name) {
         CommandLine command = commands.getSubcommands().get(name);
         return command != null
@@ -82,7 +82,7 @@ final class ShellCommands {
                         .anyMatch(parameter -> parameter.paramLabel().equals("KEY"));
     }
 
-    /** Whether the person asked to leave. */
+    /** Returns whether {@code exit} has been run. */
     boolean isOver() {
         return isOver;
     }
@@ -103,7 +103,7 @@ final class ShellCommands {
         return parameter.paramLabel().equals(StoreDirectory.DIRECTORY);
     }
 
-    /** Takes what the open store makes needless out of usage and examples, not of the parsing. */
+    /** Hides the directory and --wait in usage and examples; both are still parsed. */
     private static void hideBeginning(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         for (PositionalParamSpec parameter : List.copyOf(spec.positionalParameters())) {
@@ -117,7 +117,7 @@ final class ShellCommands {
             spec.remove(wait);
             spec.add(OptionSpec.builder(wait).hidden(true).build());
         }
-        // The root command has no name here; its place would stay as a space.
+        // The root command has no name here, which would leave a stray space.
         command.getHelpSectionMap()
                 .put(
                         UsageMessageSpec.SECTION_KEY_SYNOPSIS,
@@ -130,7 +130,7 @@ final class ShellCommands {
                                 .toArray(String[]::new));
     }
 
-    /** The one open store, whatever the directory. */
+    /** Returns the shell's open store for any directory. */
     private record OpenStore(LogKV db) implements Stores, Stores.Session {
 
         @Override
@@ -143,7 +143,7 @@ final class ShellCommands {
             return this;
         }
 
-        /** A command is over; the store stays open. */
+        /** Keeps the store open after a command. */
         @Override
         public void close() {}
     }

@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command as it was typed.
+ * A parsed shell command.
  *
  * @param words its name and arguments; at least one
- * @param destination where its results go
+ * @param destination the redirection of its output
  */
 record Typed(List<String> words, Destination destination) {
 
-    /** Returns all that was typed as words, also the signs. */
+    /** Returns all words, treating redirection operators as ordinary text. */
     List<String> asText() {
         var text = new ArrayList<>(words);
         File file = null;
@@ -34,17 +34,17 @@ record Typed(List<String> words, Destination destination) {
     /** Where the results of a command go. */
     sealed interface Destination {}
 
-    /** To standard output. */
+    /** Standard output. */
     record Output() implements Destination {}
 
-    /** Into a file, in the place of what is there or after it. */
+    /** A file, which is overwritten or appended to. */
     record File(String name, boolean isAppended) implements Destination {}
 
     /**
-     * Through programs that are started for it, one after the other.
+     * A pipeline of external programs.
      *
-     * @param commands the words of each
-     * @param file where the last one writes, or null for standard output
+     * @param commands the words of each program
+     * @param file the output of the last program, or null for standard output
      */
     record Programs(List<List<String>> commands, @Nullable File file) implements Destination {}
 }

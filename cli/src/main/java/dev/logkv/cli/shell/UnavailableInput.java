@@ -3,7 +3,10 @@ package dev.logkv.cli.shell;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Standard input as a command in the shell has it: the lines are the shell's. */
+/**
+ * The standard input of commands in the shell. Every read fails, because the shell itself reads the
+ * real input.
+ */
 final class UnavailableInput extends InputStream {
 
     @Override

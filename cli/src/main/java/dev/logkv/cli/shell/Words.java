@@ -5,14 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits text into commands, and these into words, as a shell does: at the ends of lines and at
- * spaces. A line that begins with {@code #} is a comment. Single quotes keep everything as it is,
- * double quotes too, but for a backslash, which takes a quote or backslash after it as it is;
- * outside of quotes it does so with any character.
+ * Splits text into commands and words, like a POSIX shell. A line that starts with {@code #} is a
+ * comment. Single quotes preserve everything. Inside double quotes a backslash escapes a double
+ * quote or a backslash; outside quotes it escapes any character.
  *
- * <p>At the end of a command {@code > FILE}, {@code >> FILE} and {@code | PROGRAM ...} say where
- * its results go, if these signs stand alone; programs may follow each other, and a file them.
- * Anywhere else they are text.
+ * <p>At the end of a command, {@code > FILE}, {@code >> FILE} and {@code | PROGRAM ...} redirect
+ * the output if the operator is a separate, unquoted word. A pipeline may have several programs and
+ * end in a file. Anywhere else the operators are ordinary text.
  */
 final class Words {
 
@@ -27,7 +26,7 @@ final class Words {
     private boolean isInWord;
     private boolean isQuoted;
 
-    /** Where among the words signs for the results are. */
+    /** The indexes of the words that are redirection operators. */
     private final List<Integer> signs = new ArrayList<>();
 
     private int at;
@@ -50,7 +49,7 @@ final class Words {
         return split.commands;
     }
 
-    /** Whether a word says that the next one is a file for the results. */
+    /** Returns whether a word redirects the output to a file. */
     static boolean isSignForFile(String word) {
         return !word.equals(PROGRAM) && SIGNS.contains(word);
     }
@@ -70,7 +69,7 @@ final class Words {
             return;
         }
         if (c == '\\' && text.startsWith("\n", at)) {
-            at++; // the command goes on in the next line
+            at++; // line continuation
             return;
         }
         isInWord = true;

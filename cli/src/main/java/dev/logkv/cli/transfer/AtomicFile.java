@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that is there whole or not at all. What a link leads to is replaced, and not the link; a
- * device or a pipe is written to, and never replaced. Who may read the old file may read the new.
+ * Replaces a file atomically, by writing a temporary sibling and renaming it. For a symbolic link
+ * the target is replaced, and the old file's permissions are kept. Devices and pipes are written
+ * directly.
  */
 final class AtomicFile {
 
@@ -53,7 +54,7 @@ final class AtomicFile {
         }
     }
 
-    /** Names the file when it takes no more: the system only says that the device is full. */
+    /** Adds the file name to write errors, which the operating system reports without it. */
     private static final class Target extends FilterOutputStream {
 
         private final Path file;
@@ -73,15 +74,13 @@ final class AtomicFile {
         }
     }
 
-    /**
-     * Returns who may read and write a file, or null if it is new, or if the system has no such.
-     */
+    /** Returns the permissions of a file, or null if it is new or the file system is not POSIX. */
     private static @Nullable Set<PosixFilePermission> permissions(Path file) throws IOException {
         var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
         return view == null || !Files.exists(file) ? null : view.readAttributes().permissions();
     }
 
-    /** A failure names the file that was asked for, which is the one that people know. */
+    /** Creates the temporary file. A failure names the target, which is the name the user knows. */
     private static TemporaryPath beside(Path target) throws IOException {
         try {
             return TemporaryPath.beside(target, ".unfinished-");

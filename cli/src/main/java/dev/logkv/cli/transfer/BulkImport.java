@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Stores all records of an import at once, or none. For one thread, and one import. */
+/** Stores all records of one import in a single atomic bulk load. Not thread-safe. */
 final class BulkImport implements Importer.Target {
 
     private final Bucket bucket;
@@ -22,7 +22,7 @@ final class BulkImport implements Importer.Target {
         this.streams = streams;
     }
 
-    /** Runs what reads the records; they are stored when this returns. */
+    /** Runs the code that reads the records, and then commits the load. */
     void run(Runnable reading) {
         long entries;
         try (var progress = ProgressBar.on(streams, "sort", ProgressBar.UNKNOWN, Humanize::bytes)) {

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** Writes the entries of a bucket, or a whole store, to a file. */
+/** The {@code export} command: writes a snapshot of a bucket, or of the whole store, to a file. */
 @Command(
         name = "export",
         header = "Export a bucket, or the whole store, to a file.",
@@ -76,7 +76,10 @@ import picocli.CommandLine.Spec;
         })
 public final class ExportCommand implements Callable<Integer> {
 
-    /** Names of standard output. A file that it goes to has more in it, and is not replaced. */
+    /**
+     * Names of standard output. It may be redirected to a file with other content, which must not
+     * be replaced.
+     */
     private static final Set<String> STANDARD_OUTPUT = Set.of("-", "/dev/stdout", "/dev/fd/1");
 
     private static final Set<String> OPTIONS_OF_ALL = Set.of("--all", "--output", "--debug");
@@ -303,7 +306,7 @@ public final class ExportCommand implements Callable<Integer> {
         return new ExportNotices(context.streams());
     }
 
-    /** Does something with an entry; false ends the visit. */
+    /** Handles one entry, and returns false to stop the scan. */
     private interface Visitor {
         boolean visit(Cursor cursor) throws IOException;
     }
@@ -320,7 +323,7 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    /** Entries that go to the terminal show the progress themselves. */
+    /** Returns a progress bar, which is hidden if the entries go to the terminal. */
     private ProgressBar progress(String label) {
         return output == null && context.streams().isOutTerminal()
                 ? ProgressBar.none()

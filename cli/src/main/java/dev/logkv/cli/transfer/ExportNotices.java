@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What an export reports on standard error: omissions, and how its file will be read. */
+/**
+ * The notices that an export prints on standard error: what it omitted, and how to read the file
+ * back.
+ */
 final class ExportNotices {
 
     private static final int BUCKETS_LISTED_MAX = 5;
@@ -28,7 +31,7 @@ final class ExportNotices {
         this.streams = streams;
     }
 
-    /** Reports that a file for which no format was given will not be what its name promises. */
+    /** Warns if no format was given and the file name suggests a different one. */
     void misleadingName(Path file, RecordFormat format) {
         String name = file.toString().toLowerCase(Locale.ROOT);
         if (format == RecordFormat.CSV && name.endsWith(".tsv")) {

@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the name of a file format, and knows the names there are. */
+/** Parses the name of a file format, and lists the valid names for help and completion. */
 abstract class FormatConverter implements ITypeConverter<RecordFormat>, Iterable<String> {
 
     private final List<RecordFormat> formats;

@@ -46,15 +46,15 @@ final class ImportBuckets {
         return current;
     }
 
-    /** Whether the current record comes from another database than the one before it. */
+    /** Returns whether the current record comes from a different database than the previous one. */
     boolean changesAt(RecordReader records) {
         return !Objects.equals(records.bucket(), database);
     }
 
     /**
-     * Moves on to the bucket of the current record.
+     * Switches to the bucket of the current record.
      *
-     * @throws BadRecordException if the import has only one bucket
+     * @throws BadRecordException if the import is limited to one bucket
      */
     void moveTo(RecordReader records) throws BadRecordException {
         database = records.bucket();

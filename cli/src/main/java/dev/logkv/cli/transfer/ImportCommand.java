@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Stores the records of a file. */
+/**
+ * The {@code import} command: stores the records of CSV files, JSON files and dumps of other
+ * stores.
+ */
 @Command(
         name = "import",
         header = "Import records from CSV, JSON, or dumps of other stores.",
@@ -137,7 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
             long bytes = input.bytes();
             total = bytes < 0 || total < 0 ? ProgressBar.UNKNOWN : total + bytes;
         }
-        // The headers are read before the store is opened: a slip in --key creates no store.
+        // Read the headers before opening the store, so that a typo in --key creates no store.
         for (InputFile input : inputs.subList(1, inputs.size())) {
             if (input.isReadableAgain()) {
                 open(input).close();
@@ -231,7 +234,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    /** Stores the records of a file, and returns how many bytes were read by then. */
+    /** Imports one file, and returns the total number of input bytes read so far. */
     private long store(
             Importer importer,
             ImportedFile file,
@@ -253,7 +256,7 @@ public final class ImportCommand implements Callable<Integer> {
         return done + file.input().bytes();
     }
 
-    /** Acknowledgements show the progress, too, and would be mixed up with it on a terminal. */
+    /** Returns a progress bar, which is hidden with --ack because the two would interleave. */
     private ProgressBar progress(long total) {
         return acknowledge
                 ? ProgressBar.none()

@@ -9,7 +9,10 @@ import dev.logkv.cli.record.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says what an import has stored, what it has not, and how it understood the files. */
+/**
+ * Reports the outcome of an import: records stored and skipped, duplicates, and how each file was
+ * interpreted.
+ */
 final class ImportReport {
 
     private final Streams streams;
@@ -19,9 +22,9 @@ final class ImportReport {
     private final long started = System.nanoTime();
 
     /**
-     * Begins with the import, whose time it takes.
+     * Starts timing the import.
      *
-     * @param isBulk whether nothing is stored if anything is not
+     * @param isBulk whether the import is all or nothing
      */
     ImportReport(Streams streams, Importer importer, boolean isBulk) {
         this.isBulk = isBulk;
@@ -29,7 +32,7 @@ final class ImportReport {
         this.importer = importer;
     }
 
-    /** Is told that all records of a file are stored or skipped. */
+    /** Called when every record of a file has been stored or skipped. */
     void fileEnd(ImportedFile file) {
         List<String> seen = file.content().remarks();
         if (!seen.isEmpty()) {
@@ -43,7 +46,7 @@ final class ImportReport {
         sayWarnings(file);
     }
 
-    /** Returns how the import ends at a record that it does not skip. */
+    /** Prints pending warnings, and returns the failure for a record that ends the import. */
     CommandFailure failure(ImportedFile file, BadRecordException problem) {
         saySkipped(file);
         sayWarnings(file);
@@ -58,7 +61,7 @@ final class ImportReport {
                                 problem.advice().isEmpty() ? "" : "; " + problem.advice()));
     }
 
-    /** Says what is stored when the import ends before its end. */
+    /** Describes what is stored when the import ends early. */
     String stored() {
         return isBulk
                 ? "nothing was imported"
@@ -67,9 +70,9 @@ final class ImportReport {
     }
 
     /**
-     * Says what was stored.
+     * Prints the final report.
      *
-     * @param isQuiet whether only that something was replaced or left out is said
+     * @param isQuiet whether to report only duplicates, without the summary
      */
     void end(boolean isQuiet) {
         if (!isQuiet) {

@@ -16,21 +16,22 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file whose records are being imported.
+ * An open input file of an import.
  *
- * @param name what messages call it
- * @param input counts what was read
- * @param content its records, and what was found out of it
+ * @param name the file, as messages name it
+ * @param input counts the bytes read
+ * @param content its records and detected format
  */
 record ImportedFile(InputFile name, CountedInput input, RecordFile content) implements Closeable {
 
-    /** What is wrong with a compressed file that cannot be read to its end. */
+    /** The message for a compressed file that cannot be read to its end. */
     static final String CUT_OFF = "the compressed data is corrupt or truncated";
 
     /**
-     * Reads the beginning, and looks through the whole file if it can be read twice.
+     * Opens a file and detects its format. A regular file is scanned once in advance to detect its
+     * encoding.
      *
-     * @throws CommandFailure if it cannot be read, or not with these options
+     * @throws CommandFailure if the file is unreadable, or the options do not fit it
      */
     static ImportedFile open(InputFile file, Streams streams, KeyRule key, ReadOptions options)
             throws IOException {

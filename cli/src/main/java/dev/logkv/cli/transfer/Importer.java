@@ -13,13 +13,13 @@ import java.util.function.LongConsumer;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** Stores records in batches, each of them whole or not at all. For one thread, and one import. */
+/** Groups the records of one import into atomic batches and stores them. Not thread-safe. */
 final class Importer {
 
-    /** Ends a batch: enough for its framing and its sync to be shared by many records. */
+    /** Records per batch: enough to amortize the framing and the sync. */
     private static final int BATCH_RECORDS_MAX = 1000;
 
-    /** Ends a batch as well, so that large values do not fill the heap. */
+    /** Bytes per batch, so that large values do not fill the heap. */
     private static final long BATCH_BYTES = 4 << 20;
 
     /** Stores keys with their values and expiry times. */
@@ -45,12 +45,14 @@ final class Importer {
     private @Nullable String firstProblem;
 
     /**
-     * @param buckets says where records belong
+     * Creates an importer.
+     *
+     * @param buckets chooses the bucket of each record
      * @param target stores the records in the current bucket
-     * @param guards makes who decides about records whose keys are there already, of the keys that
-     *     are not stored yet; null if each record replaces what is there
-     * @param skipsBad whether malformed records are passed over and counted
-     * @param onStored is told after each batch how many records are stored by now
+     * @param guards creates the duplicate check, given the keys of the pending batch; null to
+     *     overwrite without checking
+     * @param skipsBad whether malformed records are skipped and counted
+     * @param onStored called after each batch with the total number of stored records
      */
     Importer(
             ImportBuckets buckets,
@@ -68,8 +70,8 @@ final class Importer {
     /**
      * Stores all records of a file.
      *
-     * @param onProgress is called after each batch, and after as many records that are not stored
-     * @throws BadRecordException if one is malformed and not passed over; those before it are
+     * @param onProgress called after each batch, and after a batch's worth of skipped records
+     * @throws BadRecordException if a record is malformed and not skipped; all earlier ones are
      *     stored
      */
     void run(RecordReader records, Runnable onProgress) throws IOException, BadRecordException {
@@ -105,7 +107,7 @@ final class Importer {
     private boolean add(RecordReader records) throws BadRecordException {
         byte[] value = records.value();
         if (value.length >= BATCH_BYTES) {
-            commit(); // a failure to store it must not cost the records before it
+            commit(); // a failure to store it must not lose the earlier records
             BadRecordException.checkValue(records.place(), value.length);
         }
         if (buckets.changesAt(records)) {
@@ -159,22 +161,22 @@ final class Importer {
         return stored;
     }
 
-    /** Says what became of records whose keys were there already, or returns null. */
+    /** Returns the report on duplicate keys, or null if there is none. */
     @Nullable String duplicates() {
         return guard == null ? null : guard.report();
     }
 
-    /** Returns how many bytes their keys and values have. */
+    /** Returns the total size of the stored keys and values. */
     long storedBytes() {
         return storedBytes;
     }
 
-    /** Returns how many malformed records of the last file were passed over. */
+    /** Returns how many malformed records of the last file were skipped. */
     long skipped() {
         return skipped;
     }
 
-    /** Returns what was wrong with the first of them, or null when there was none. */
+    /** Returns the problem of the first skipped record, or null if none was skipped. */
     @Nullable String firstProblem() {
         return firstProblem;
     }

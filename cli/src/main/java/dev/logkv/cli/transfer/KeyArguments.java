@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What the keys of an import are made of. */
+/** The options that define how an import builds keys from columns. */
 final class KeyArguments {
 
     @Option(
@@ -60,9 +60,9 @@ final class KeyArguments {
     private String separator;
 
     /**
-     * Returns how the keys of one file are made.
+     * Returns a new key rule for one file.
      *
-     * @throws CommandFailure if the arguments make no sense
+     * @throws CommandFailure if the options are invalid
      */
     KeyRule rule() {
         if (separator.isEmpty()) {

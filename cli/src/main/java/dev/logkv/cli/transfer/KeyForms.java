@@ -3,10 +3,10 @@ package dev.logkv.cli.transfer;
 import dev.logkv.cli.record.Excerpt;
 import java.util.regex.Pattern;
 
-/** Writes the numbers of a file so that they sort as numbers, and people read them. */
+/** Formats the values of {@code --number-key} columns as readable text that sorts numerically. */
 final class KeyForms {
 
-    /** Enough for every whole number of 64 bits. */
+    /** Enough for any 64-bit integer. */
     private static final int DIGITS = 20;
 
     private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
@@ -14,9 +14,9 @@ final class KeyForms {
     private KeyForms() {}
 
     /**
-     * Returns a number with zeros in front.
+     * Returns a number padded with leading zeros.
      *
-     * @throws IllegalArgumentException if it is none, or negative, or too long
+     * @throws IllegalArgumentException if the text is not a number, is negative, or is too long
      */
     static String number(String text) {
         String number = text.strip();

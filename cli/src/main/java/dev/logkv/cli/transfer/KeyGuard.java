@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of an import whose keys are there already, and does with them what the user
- * wants. For one thread, and one import.
+ * Detects duplicate keys during one import, and applies the {@link OnDuplicate} rule to them. Not
+ * thread-safe.
  */
 final class KeyGuard {
 
@@ -26,13 +26,13 @@ final class KeyGuard {
     private final OnDuplicate rule;
     private final String separator;
 
-    /** The keys that the next batch has so far. */
+    /** The keys of the pending batch. */
     private final List<byte[]> waiting;
 
     private Bucket bucket;
     private SeenKeys seen = new SeenKeys();
 
-    /** The numbers that come next, by the key that they are appended to. */
+    /** The next suffix for each duplicated key. */
     private final Map<String, Long> numbers = new HashMap<>();
 
     private byte @Nullable [] leastStored;
@@ -42,10 +42,10 @@ final class KeyGuard {
     private boolean isOrderLost;
 
     /**
-     * Begins an import.
+     * Starts an import.
      *
-     * @param separator stands before a number at the end of a key
-     * @param waiting the keys that are not in the store yet; read at each call
+     * @param separator goes between a key and its numeric suffix
+     * @param waiting a live view of the keys that are accepted but not yet stored
      */
     KeyGuard(Bucket bucket, OnDuplicate rule, String separator, List<byte[]> waiting) {
         this.bucket = bucket;
@@ -55,7 +55,7 @@ final class KeyGuard {
         readBounds();
     }
 
-    /** Continues in another bucket. No key may be waiting. */
+    /** Switches to another bucket. No key may be pending. */
     void moveTo(Bucket next) {
         bucket = next;
         seen = new SeenKeys();
@@ -71,9 +71,9 @@ final class KeyGuard {
     }
 
     /**
-     * Returns the key to store a record under, or null to leave it out.
+     * Returns the key to store a record under, or null to skip the record.
      *
-     * @throws BadRecordException if the import ends here
+     * @throws BadRecordException if the rule refuses the duplicate
      */
     byte @Nullable [] admit(Supplier<String> place, byte[] key) throws BadRecordException {
         if (!isTaken(key)) {
@@ -151,10 +151,10 @@ final class KeyGuard {
         return "0".repeat(Math.max(0, zeros)) + digits;
     }
 
-    /** Says what happened to records whose keys were there, or returns null if there were none. */
+    /** Returns the report on duplicate keys, or null if there were none. */
     @Nullable String report() {
         long count = inImport + inStore;
-        if (count == 0 || rule == OnDuplicate.REFUSE) { // the failure says it
+        if (count == 0 || rule == OnDuplicate.REFUSE) { // the failure reports it
             return null;
         }
         String what =

@@ -2,15 +2,15 @@ package dev.logkv.cli.transfer;
 
 import java.util.Locale;
 
-/** What an import does with a record whose key is there already. */
+/** What an import does with a record whose key already exists. */
 enum OnDuplicate {
-    /** The record takes the place of the entry. */
+    /** Overwrites the existing entry. */
     REPLACE,
-    /** The entry stays, and the record is left out. */
+    /** Keeps the existing entry and skips the record. */
     FIRST,
-    /** The import ends. */
+    /** Stops the import. */
     REFUSE,
-    /** The record gets a key of its own, with a number at its end. */
+    /** Appends a number to the key. */
     NUMBER,
     /** Like {@link #NUMBER}, with leading zeros so that the keys sort in the order of the file. */
     ORDERED;

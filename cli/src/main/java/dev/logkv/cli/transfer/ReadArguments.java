@@ -13,7 +13,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What the user says of the files to import, where it cannot be seen from them. */
+/** The options that override the format detection of an import. */
 final class ReadArguments {
 
     @Option(
@@ -96,7 +96,7 @@ final class ReadArguments {
         }
     }
 
-    /** Reads the name of an encoding. */
+    /** Parses the name of a character encoding. */
     static final class EncodingConverter implements ITypeConverter<Charset> {
 
         @Override
@@ -112,7 +112,7 @@ final class ReadArguments {
         }
     }
 
-    /** Reads a character, or the name of one that a shell does not like. */
+    /** Parses a separator: one character, or {@code tab}, which is awkward to type in a shell. */
     static final class SeparatorConverter implements ITypeConverter<Character> {
 
         @Override
@@ -132,10 +132,10 @@ final class ReadArguments {
     }
 
     /**
-     * Returns what was said.
+     * Returns the validated options.
      *
      * @param hasDuplicateRule whether --on-duplicate was given
-     * @throws CommandFailure if it makes no sense
+     * @throws CommandFailure if the options are invalid
      */
     ReadOptions options(boolean hasDuplicateRule) {
         if (linesToSkip < 0) {

@@ -6,11 +6,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Remembers keys by a hash of 32 bits each, so that the store has to be asked for few of them only.
- * It may take a new key for an old one, but never an old one for a new one. For one thread.
+ * A set of 32-bit key hashes that saves an import most lookups for duplicates. It has false
+ * positives, but no false negatives. Not thread-safe.
  *
- * <p>Many files are in the order of their keys. As long as that is so, a key is new if it is
- * greater than the last one, and the hashes are only listed.
+ * <p>Many files are sorted by key. While the keys ascend, each one is known to be new, and its hash
+ * is only appended to a list.
  */
 final class SeenKeys {
 
@@ -20,7 +20,9 @@ final class SeenKeys {
 
     private final int slotsMax;
 
-    /** A list as long as the keys are in order, then a table of twice the size with free slots. */
+    /**
+     * A plain list while the keys ascend; afterwards an open-addressing table, at most half full.
+     */
     private int[] slots = new int[1 << 10];
 
     private int used;
@@ -32,15 +34,16 @@ final class SeenKeys {
     }
 
     /**
-     * Limits the memory.
+     * Creates a set of limited size.
      *
-     * @param slotsMax a power of two; when half of them are taken, every further key counts as old
+     * @param slotsMax a power of two; once half of the slots are used, every key is reported as
+     *     seen
      */
     SeenKeys(int slotsMax) {
         this.slotsMax = slotsMax;
     }
 
-    /** Adds a key, and returns false only if it is new. */
+    /** Adds a key, and returns false only if it is certainly new. */
     boolean add(byte[] key) {
         if (used >= slots.length / 2) {
             if (slots.length >= slotsMax) {
@@ -81,7 +84,7 @@ final class SeenKeys {
         }
     }
 
-    /** Makes a new table of the hashes that there are. */
+    /** Rehashes into a table of the given size. */
     private void fill(int size) {
         int[] old = slots;
         slots = new int[size];

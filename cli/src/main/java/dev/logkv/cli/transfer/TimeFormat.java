@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** How a column writes its times: as a count since 1970, or by a pattern. */
+/** The format of a time column: a count since 1970, or a date pattern. */
 sealed interface TimeFormat {
 
     /**
@@ -42,8 +42,8 @@ sealed interface TimeFormat {
                 Pattern.compile("-?\\d{1,21}([.,]\\d{1,30}([eE]\\+?\\d{1,2})?)?");
 
         /**
-         * Returns the exact number, or null if the text is none. Neither is one whose last digits a
-         * spreadsheet has replaced with an exponent.
+         * Returns the exact number, or null if the text is not a number or a spreadsheet has
+         * replaced its last digits with an exponent.
          */
         static @Nullable BigDecimal number(String text) {
             if (!NUMBER.matcher(text).matches()) {
@@ -115,7 +115,7 @@ sealed interface TimeFormat {
     /** Reads the argument of {@code --time-format}. */
     final class Converter implements ITypeConverter<TimeFormat> {
 
-        /** Its fields all differ, and it is in the afternoon. */
+        /** A time whose fields all differ, in the afternoon. */
         private static final Instant SAMPLE = Instant.parse("2026-11-23T15:47:38.123456789Z");
 
         @Override

@@ -57,7 +57,7 @@ final class TimeKey implements KeyRule.Form {
         }
     }
 
-    /** By the digits before the point, which these counts have from 2001 to 2286. */
+    /** The unit by number of integer digits; valid for times from 2001 to 2286. */
     private static final Map<Integer, Epoch> UNITS =
             Map.of(
                     10, Epoch.SECONDS,
@@ -118,7 +118,7 @@ final class TimeKey implements KeyRule.Form {
         return time;
     }
 
-    /** Zeros in front count as digits, unless the number then has no unit. */
+    /** Returns the unit of a count. Leading zeros count as digits, unless no unit then fits. */
     private static @Nullable Epoch unitOf(String text) {
         BigDecimal count = Epoch.number(text);
         if (count == null || text.startsWith("-")) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores and repairs where a container has its files. Skipped for those who may not mount. */
+/** Stores and repairs on mount points, as in containers. Skipped without permission to mount. */
 @EnabledOnOs(OS.LINUX)
 class RepairOnMountsTest {
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Figures of a store that does not exist. */
+/** Builds synthetic {@link Stats} for formatting tests. */
 final class SampleStats {
 
     private static final long MIB = 1 << 20;

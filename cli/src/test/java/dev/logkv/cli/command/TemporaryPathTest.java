@@ -15,7 +15,7 @@ class TemporaryPathTest {
 
     @TempDir Path temp;
 
-    /** Holds a file until somebody ends this process. */
+    /** Holds a temporary file until the process is terminated. */
     static final class Holder {
 
         private Holder() {}

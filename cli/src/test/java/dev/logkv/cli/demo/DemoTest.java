@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole demo, with real processes that are really killed, on few trades. */
+/** Runs the whole demo on a few trades, including the killing of real child processes. */
 class DemoTest {
 
     @TempDir Path temp;

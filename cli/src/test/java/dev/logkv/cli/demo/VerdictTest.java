@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The check that the demo relies on must see every kind of fault. */
+/** The demo's check detects every kind of data loss. */
 class VerdictTest {
 
     private static final int COUNT = 200;

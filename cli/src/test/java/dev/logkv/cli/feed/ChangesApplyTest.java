@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A copy of a store that follows it through a pipe. */
+/** Replication with {@code changes} piped into {@code apply}. */
 @Tag("text")
 class ChangesApplyTest {
 

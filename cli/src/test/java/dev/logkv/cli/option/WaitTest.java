@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store that is open elsewhere. */
+/** The option {@code --wait}, on a store that is open elsewhere. */
 @Tag("text")
 class WaitTest {
 

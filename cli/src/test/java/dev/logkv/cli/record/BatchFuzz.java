@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Batches of operations: each line is read or refused. */
+/** Fuzzes the batch reader: each line must be parsed or rejected. */
 public final class BatchFuzz {
 
     public static final FuzzTarget TARGET =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The quick way to take a stored line apart, against the one through the JSON library. */
+/** Compares the fast row parser with the JSON library. */
 @Tag("text")
 class ColumnCutterTest {
 

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** CSV, without key columns and with some: what was read is read again when it was written. */
+/**
+ * Fuzzes the CSV reader, with and without key columns: accepted records must survive a round trip.
+ */
 public final class CsvFuzz {
 
     public static final FuzzTarget TARGET =

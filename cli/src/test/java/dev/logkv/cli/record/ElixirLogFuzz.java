@@ -8,7 +8,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 
-/** The log of the teaching engine: entries and a torn tail, or all of it entries. */
+/**
+ * Fuzzes the reader of the teaching engine's log: any input is entries plus an optional torn tail.
+ */
 public final class ElixirLogFuzz {
 
     private static final int HEADER_BYTES = 14;

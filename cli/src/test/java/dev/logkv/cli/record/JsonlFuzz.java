@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** JSON lines: what was read is read again when it was written. */
+/** Fuzzes the JSON-lines reader: accepted records must survive a round trip. */
 public final class JsonlFuzz {
 
     public static final FuzzTarget TARGET =

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Feeds the readers of all formats with files that may be anything. */
+/** Runs the fuzz targets of all record formats. */
 class RecordFuzzTest {
 
     static List<FuzzTarget> targets() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written as a file comes back as the same bytes. */
+/** Exported records import as the same bytes. */
 @Tag("text")
 class RoundTripTest {
 

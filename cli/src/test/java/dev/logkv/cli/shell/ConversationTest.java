@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shell as a person meets it, on a terminal that can do nothing. */
+/** The interactive shell, on a dumb terminal. */
 class ConversationTest {
 
     @TempDir Path temp;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shell as it reads from a pipe. */
+/** The shell with piped input. */
 @Tag("text")
 class ShellTest {
 

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What could be read in two ways is read right, refused with the deciding option, or reported. */
+/**
+ * Ambiguous input is read correctly, refused with the option that decides, or read with a warning.
+ */
 class ImportAmbiguityTest {
 
     private final Imports imports;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A file that is not text is refused as what it is. */
+/** A binary file is refused with the name of its format. */
 class ImportBinaryFilesTest {
 
     private final Imports imports;

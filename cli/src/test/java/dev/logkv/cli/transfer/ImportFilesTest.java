@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as people and programs save them give what the plain file gives, or name the cause. */
+/**
+ * Real-world variants of a file import like the plain file, or fail with a message that names the
+ * cause.
+ */
 @Tag("text")
 class ImportFilesTest {
 

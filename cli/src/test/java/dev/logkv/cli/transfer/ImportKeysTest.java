@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of rows whose keys are equal, empty or cannot be told apart. */
+/** Imports of rows with duplicate, empty or colliding keys. */
 @Tag("text")
 class ImportKeysTest {
 
