@@ -20,6 +20,8 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <locales.skip>false</locales.skip>
+        <!-- The tests are short, so the optimizing JIT compiler costs more than it saves. -->
+        <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
     </properties>
 
     <dependencies>
@@ -105,4 +107,37 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- The randomized tests at their full counts. -->
+        <profile>
+            <id>crash</id>
+            <properties>
+                <test.jvm.args/>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <!-- Mutated rows in ColumnCutterTest. -->
+                                <logkv.cli.rows>20000</logkv.cli.rows>
+                                <!-- Random stores in ExportAllTest. -->
+                                <logkv.cli.seeds>2</logkv.cli.seeds>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- Fuzzing runs long enough to need the optimizing JIT compiler. -->
+        <profile>
+            <id>fuzz</id>
+            <properties>
+                <test.jvm.args/>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 @Tag("text")
 class ColumnCutterTest {
 
+    private static final int ROWS = Integer.getInteger("logkv.cli.rows", 4_000);
+
     private static final List<String> PARTS =
             List.of(
                     "a",
@@ -45,7 +47,7 @@ class ColumnCutterTest {
 
     @Test
     void lines_areCutAsTheLibraryDoes() {
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < ROWS / 4; i++) {
             List<String> names = texts(random.nextInt(5)).stream().distinct().toList();
             byte[] value = Columns.encode(names, texts(names.size()));
 
@@ -55,7 +57,7 @@ class ColumnCutterTest {
 
     @Test
     void changedLines_areRefusedOrCutAsTheLibraryDoes() {
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < ROWS; i++) {
             byte[] value = Columns.encode(List.of("a", text()), texts(2));
             value[random.nextInt(value.length)] =
                     random.nextBoolean()

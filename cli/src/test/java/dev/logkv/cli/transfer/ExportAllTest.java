@@ -19,9 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExportAllTest {
@@ -42,8 +44,13 @@ class ExportAllTest {
 
     @TempDir Path temp;
 
+    /** Seed 0 stands for an empty store. */
+    static LongStream seeds() {
+        return LongStream.rangeClosed(0, Integer.getInteger("logkv.cli.seeds", 1));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 2})
+    @MethodSource("seeds")
     void randomStore_comesBackExactly(long seed) {
         Path store = temp.resolve("store");
         Path again = temp.resolve("again");
