@@ -136,8 +136,8 @@ final class BatchWriter {
             applied.checkReplaceable();
             applied.beginSnapshot();
         } else {
-            db.dropBucket(
-                    AppliedChanges.BUCKET); // first: the replication state is invalid from here on
+            // First, because the replication state is invalid from here on.
+            db.dropBucket(AppliedChanges.BUCKET);
         }
         db.bucketNames().stream()
                 .filter(name -> !name.equals(AppliedChanges.BUCKET))
