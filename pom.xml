@@ -48,9 +48,9 @@
     </modules>
 
     <properties>
-        <!-- The version of everything. The README names it too. -->
+        <!-- The version of all modules. Keep the README in sync. -->
         <revision>0.2.0-SNAPSHOT</revision>
-        <!-- Where people read and clone the sources: only a publication needs it, see -Ppublish. -->
+        <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
         <maven.compiler.release>25</maven.compiler.release>
@@ -76,26 +76,26 @@
         <nullaway.version>0.14.3</nullaway.version>
         <google-java-format.version>1.28.0</google-java-format.version>
 
-        <!-- Error Prone: every check that is on by default fails the build. Off, and why:
-             StringSplitter: proposes a library that LogKV does not have;
-             UnnecessaryParentheses: in bit arithmetic they explain. -->
+        <!-- Every default Error Prone check fails the build, except:
+             StringSplitter, which suggests a library that LogKV does not use;
+             UnnecessaryParentheses, because they clarify bit arithmetic. -->
         <errorprone.off>-Xep:StringSplitter:OFF -Xep:UnnecessaryParentheses:OFF</errorprone.off>
-        <!-- ExcludedFieldAnnotations: fields that a framework fills. -->
+        <!-- ExcludedFieldAnnotations: fields that a framework injects. -->
         <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.logkv -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</nullaway.options>
 
-        <!-- What becomes of <url> and <scm> in the POMs that go into repositories. -->
+        <!-- How the flatten plugin treats <url> and <scm> in published POMs. -->
         <flatten.address>remove</flatten.address>
 
-        <!-- Either of them leaves out the tests, and does not compile them. -->
+        <!-- Either property skips both compiling and running the tests. -->
         <maven.test.skip>false</maven.test.skip>
         <skipTests>${maven.test.skip}</skipTests>
-        <!-- Which tests run in other locales, too: those of names, numbers and text. Empty for all. -->
+        <!-- The JUnit tags of the tests that also run in other locales. Empty for all tests. -->
         <locales.groups>text</locales.groups>
-        <!-- The modules that have such tests say no; a test looks after that. -->
+        <!-- Modules with such tests set this to false, which a test enforces. -->
         <locales.skip>true</locales.skip>
-        <!-- A module may add to it: <test.jvm.args>... -->
+        <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
-        <!-- Compiled with the tests of every module: the engine cannot depend on the test kit. -->
+        <!-- Compiled into the tests of every module, because the engine cannot depend on the test kit. -->
         <test.shared>${maven.multiModuleProjectDirectory}/testkit/src/shared</test.shared>
     </properties>
 
@@ -226,7 +226,7 @@
     </dependencies>
 
     <build>
-        <!-- Jars without a version in their name under target/: the launcher finds them. -->
+        <!-- Omits the version from jar names in target/, so that the launcher can find them. -->
         <finalName>${project.artifactId}</finalName>
 
         <resources>
@@ -298,8 +298,8 @@
         </pluginManagement>
 
         <plugins>
-            <!-- No toolchain: formatter and jar tool run in Maven's own JVM, so that JVM has to be a
-                 25 anyway. ./mvnw looks for one; Maven started by hand says what is missing. -->
+            <!-- No toolchain: the formatter and the jar tool run in Maven's own JVM, which must therefore
+                 be 25 or newer anyway. ./mvnw finds one; this rule explains the failure otherwise. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
@@ -315,7 +315,7 @@
                             <rules>
                                 <requireJavaVersion>
                                     <version>[25,)</version>
-                                    <message>Maven has to run on a JDK 25 or newer: use ./mvnw, which looks for one, or set JAVA_HOME.</message>
+                                    <message>Maven must run on JDK 25 or newer: use ./mvnw, which finds one, or set JAVA_HOME.</message>
                                 </requireJavaVersion>
                             </rules>
                         </configuration>
@@ -351,14 +351,14 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <version>3.14.1</version>
                 <configuration>
-                    <!-- Error Prone reaches into the compiler, so javac runs in a JVM of its own
-                         that is started with the packages opened below. -->
+                    <!-- Error Prone uses compiler internals, so javac runs in a forked JVM that
+                         exports and opens the packages below. -->
                     <fork>true</fork>
                     <proc>none</proc>
                     <showWarnings>true</showWarnings>
                     <compilerArgs>
-                        <!-- Off: exports. It warns of JSpecify's annotations in the public API, which users
-                             do not need: without them the class files are read all the same. -->
+                        <!-- The exports lint is off: it warns about JSpecify annotations in the public API,
+                             but users can load the classes without them. -->
                         <arg>-Xlint:all,-exports</arg>
                         <arg>-Werror</arg>
                         <arg>-XDcompilePolicy=simple</arg>
@@ -373,14 +373,14 @@
                         <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                         <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                         <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                        <!-- Libraries of Error Prone use it; the JVM would warn on every compile. -->
+                        <!-- Error Prone's libraries need this; without it the JVM warns on every compile. -->
                         <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                        <!-- A compile is short: start fast, and do not wait for the best code. -->
+                        <!-- javac is short-lived, so favor startup time over peak performance. -->
                         <arg>-J-XX:+UseSerialGC</arg>
                         <arg>-J-XX:TieredStopAtLevel=1</arg>
                     </compilerArgs>
-                    <!-- One argument on one line, as javac wants it. Of tests only what is certainly a
-                         mistake counts: the other checks take as long as the compile itself. -->
+                    <!-- javac requires each as a single argument on one line. Tests get only the
+                         error-level checks, because the others would double their compile time. -->
                     <compilerArgument>-Xplugin:ErrorProne ${errorprone.off} ${nullaway.options}</compilerArgument>
                     <testCompilerArgument>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</testCompilerArgument>
                     <annotationProcessorPaths>
@@ -400,7 +400,7 @@
                     <execution>
                         <id>default-testCompile</id>
                         <configuration>
-                            <!-- Tests sit in the packages they test, on the class path. -->
+                            <!-- Tests share the packages they test, so they use the class path. -->
                             <useModulePath>false</useModulePath>
                             <skip>${skipTests}</skip>
                             <compileSourceRoots>
@@ -412,7 +412,7 @@
                 </executions>
             </plugin>
 
-            <!-- No POM in a repository has this one as its parent. -->
+            <!-- This POM is not published, since no published POM has it as its parent. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-install-plugin</artifactId>
@@ -430,8 +430,8 @@
                 </configuration>
             </plugin>
 
-            <!-- What goes into repositories is a POM of its own, without parent, version properties
-                 and what only the build needs. -->
+            <!-- Published POMs are flattened: they have no parent, version properties or
+                 build-only settings. -->
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>
@@ -473,7 +473,7 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <!-- Digits of its own, in a process that can decode ASCII only. -->
+                        <!-- Non-ASCII digits, in a process that can decode only ASCII. -->
                         <id>test-arabic-c</id>
                         <goals>
                             <goal>test</goal>
@@ -489,7 +489,7 @@
                         </configuration>
                     </execution>
                     <execution>
-                        <!-- Other letters of the other case, a decimal comma, half an hour beside UTC. -->
+                        <!-- Unusual case mapping, a decimal comma, and a half-hour UTC offset. -->
                         <id>test-turkish</id>
                         <goals>
                             <goal>test</goal>
@@ -507,7 +507,7 @@
     </build>
 
     <profiles>
-        <!-- What a public repository asks for beyond an ordinary build: CONTRIBUTING.md. -->
+        <!-- Adds what a public Maven repository requires. See CONTRIBUTING.md. -->
         <profile>
             <id>publish</id>
             <properties>
@@ -530,8 +530,8 @@
                                         <requireProperty>
                                             <property>logkv.url</property>
                                             <regex>https://.+</regex>
-                                            <message>A publication names the address of its sources: -Dlogkv.url=https://...</message>
-                                            <regexMessage>A publication names the address of its sources: -Dlogkv.url=https://...</regexMessage>
+                                            <message>Publishing requires the URL of the source repository: -Dlogkv.url=https://...</message>
+                                            <regexMessage>Publishing requires the URL of the source repository: -Dlogkv.url=https://...</regexMessage>
                                         </requireProperty>
                                     </rules>
                                 </configuration>
@@ -594,9 +594,9 @@
                             </archive>
                             <quiet>true</quiet>
                             <doclint>all,-missing</doclint>
-                            <!-- The module exports them to the other modules of LogKV alone. -->
+                            <!-- Internal packages, exported only to other LogKV modules. -->
                             <excludePackageNames>dev.logkv.engine.*</excludePackageNames>
-                            <!-- No address outside the repositories is needed. -->
+                            <!-- Avoids network access to anything but Maven repositories. -->
                             <detectJavaApiLink>false</detectJavaApiLink>
                         </configuration>
                         <executions>
@@ -611,7 +611,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- All tests in other locales; an ordinary build runs only those of names, numbers and text. -->
+        <!-- Runs all tests in other locales. The default build runs only those tagged "text" there. -->
         <profile>
             <id>locales</id>
             <properties>
@@ -635,8 +635,8 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The fuzz tests alone, and through Jazzer: a fuzzer with native code, which the ordinary
-             run does without. How many inputs, or how long: docs/testing.md. -->
+        <!-- Runs only the fuzz tests, under Jazzer, a fuzzer with native code that the default build
+             does not use. See docs/testing.md for input counts and time limits. -->
         <profile>
             <id>fuzz</id>
             <properties>
@@ -666,15 +666,15 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The command line as an archive and a Debian package, in distribution/target. -->
+        <!-- Packages the CLI as an archive and a Debian package, in distribution/target. -->
         <profile>
             <id>distribution</id>
             <modules>
                 <module>distribution</module>
             </modules>
         </profile>
-        <!-- What the engine is compared with, and micro-benchmarks: 130 MB of libraries that an
-             ordinary build does not need. Built by benchmarks/run.sh and benchmarks/micro.sh. -->
+        <!-- Adapters for other engines, and microbenchmarks: 130 MB of libraries that the default
+             build does not need. Built by benchmarks/run.sh and benchmarks/micro.sh. -->
         <profile>
             <id>benchmarks</id>
             <modules>

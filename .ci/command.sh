@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the archive and the Debian package of the logkv command, twice, and uses them as somebody does
-# who has no checkout. As root on Debian the package is installed, and removed at the end.
+# Builds the archive and the Debian package of the logkv command twice, checks that the builds are identical,
+# and tests them outside the checkout. When run as root on Debian, it installs the package and removes it at the end.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
@@ -13,7 +13,7 @@ clean() {
 trap clean EXIT
 
 passed=0
-# Fails unless a command prints what is expected.
+# Fails unless a command's output contains the expected text.
 expect() {
     local name=$1 wanted=$2 printed
     shift 2
@@ -39,7 +39,7 @@ build() {
 first=$(build)
 expect "two builds are equal, byte for byte" "$first" build
 
-# Nothing of the caller's but the JDK, from another directory, through a link, with spaces on the way.
+# Run with a clean environment, from another directory, through a symbolic link, with spaces in the path.
 mkdir "$work/home" "$work/elsewhere"
 tar -xzf "$root"/distribution/target/logkv-*.tar.gz -C "$work"
 ln -s "$work"/logkv-*/bin/logkv "$work/elsewhere/kv"
@@ -55,7 +55,7 @@ expect "no JDK" "apt-get install" env -i PATH=/usr/bin:/bin LOGKV_JDK_DIRS=/nowh
 if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/null 2>&1; then
     installed=yes
     dpkg --install "$root"/distribution/target/*.deb >/dev/null
-    # An account that has no home and may not write to the installation.
+    # Use an account without a home directory or write access to the installation.
     chmod 755 "$work"
     mkdir -m 777 "$work/everybody's"
     cd "$work/everybody's"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Uses LogKV in programs that are built elsewhere: on the class path, on the module path, nested in a
-# jar of Spring Boot, in an image of jlink, and as the README shows it.
+# Tests LogKV as a dependency of external programs: on the class path, on the module path, nested in a
+# Spring Boot jar, in a jlink image, and in the README's example.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
@@ -8,7 +8,7 @@ export JAVA_HOME
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-library.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-# What is built goes into a repository of its own. Libraries that are there already are not loaded again.
+# Install into a temporary repository. Libraries in the local repository are not downloaded again.
 repository=$work/repository
 maven() {
     "$root/mvnw" -B -Dmaven.repo.local="$repository" \
@@ -19,7 +19,7 @@ maven() {
 }
 
 passed=0
-# Fails unless a command prints one line, which is expected, and no warning.
+# Fails unless a command prints exactly the expected line, without warnings.
 expect() {
     local name=$1 line=$2 printed
     shift 2
@@ -48,13 +48,13 @@ expect "module path" "10000 entries, LZ4, module path" \
 expect "Spring Boot's nested jar" "10000 entries, LZ4, class path" \
     "$java" -jar target/consumer-boot.jar "$work/c" LZ4
 
-# Without LZ4: its library has no module descriptor, and jlink takes none of these.
+# Without LZ4: its library has no module descriptor, and jlink rejects automatic modules.
 "$JAVA_HOME/bin/jlink" --module-path "target/consumer.jar:target/lib/logkv-$version.jar" \
     --add-modules example --output "$work/image"
 expect "jlink image" "10000 entries, NONE, module path" \
     "$work/image/bin/java" -m example/example.Consumer "$work/d" NONE
 
-# Prints the first block of README.md in a language.
+# Prints the first code block of the given language in README.md.
 readme() {
     awk -v language="\`\`\`$1" '$0 == language { inside = 1; next } /^```/ && inside { exit } inside' \
         "$root/README.md"
@@ -66,7 +66,7 @@ readme java >First.java
 expect "program of the README" "4411.99" \
     "$java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" First.java
 readme xml | grep -qF "<version>$version</version>" || {
-    echo "README.md names another version than pom.xml: $version" >&2
+    echo "the version in README.md differs from the one in pom.xml: $version" >&2
     exit 1
 }
 echo "$passed passed, 0 failed"

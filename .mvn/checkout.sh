@@ -1,4 +1,4 @@
-# Read by the launcher 'logkv' in a checkout: where the jars of the build are, and the build itself.
+# Sourced by the 'logkv' launcher in a checkout: locates the jars and rebuilds them when they are stale.
 # shellcheck shell=sh disable=SC2034,SC2154 # variables are shared with the launcher
 
 root=$here
@@ -6,37 +6,53 @@ parts=$root/.mvn
 program=javac
 state=$root/cli/target
 
-engine=$root/engine/target/logkv.jar
-lz4=$root/lz4/target/logkv-lz4.jar # for stores with compressed tables
-cli=$root/cli/target/logkv-cli.jar
-lib=$root/cli/target/lib
-module_path=$engine:$lz4:$cli:$lib
-stamp=$state/launcher.stamp # as old as the sources of the last build that succeeded
+# The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
+# The module path and the sources to watch are derived from this list. lz4 is for compressed tables.
+jars='engine/target/logkv.jar lz4/target/logkv-lz4.jar cli/target/logkv-cli.jar'
+
+lib=$state/lib              # third-party libraries
+stamp=$state/launcher.stamp # has the start time of the last successful build
+
+module_path=
+for jar in $jars; do
+    module_path=$module_path$root/$jar:
+done
+module_path=$module_path$lib
 
 is_built() {
-    [ -f "$engine" ] && [ -f "$lz4" ] && [ -f "$cli" ] && [ -d "$lib" ]
+    for jar in $jars; do
+        [ -f "$root/$jar" ] || return 1
+    done
+    [ -d "$lib" ]
 }
 
-# No source is newer than file $1. Directories count too: their time changes when a file in them is
-# added or removed.
+# Succeeds if no POM or source is newer than file $1. Directories count too, because adding or removing
+# a file changes their modification time.
 is_newest() {
-    [ -f "$1" ] && [ -z "$(find "$root/pom.xml" "$root/engine/pom.xml" "$root/lz4/pom.xml" \
-        "$root/cli/pom.xml" "$root/engine/src/main" "$root/lz4/src/main" "$root/cli/src/main" \
-        -newer "$1" 2>/dev/null)" ]
+    reference=$1
+    [ -f "$reference" ] || return 1
+    set -- "$root/pom.xml"
+    for jar in $jars; do
+        module=$root/${jar%/target/*}
+        set -- "$@" "$module/pom.xml" "$module/src/main"
+    done
+    [ -z "$(find "$@" -newer "$reference" 2>/dev/null)" ]
 }
 
 up_to_date() {
     is_built && is_newest "$stamp"
 }
 
-# Takes what Maven has built when somebody ran it by hand. The first file that it writes is as old as
-# the sources, and the jars are newer.
+# Reuses the jars of a manual Maven build. The first file that Maven writes marks the start of that
+# build: no source may be newer than it, and every jar must be.
 take_build() {
     begun=$root/target/published-pom.xml
     is_built && is_newest "$begun" || return 1
-    [ "$engine" -nt "$begun" ] && [ "$lz4" -nt "$begun" ] && [ "$cli" -nt "$begun" ] || return 1
+    for jar in $jars; do
+        [ "$root/$jar" -nt "$begun" ] || return 1
+    done
     rm -f "$cache" "$cache_to_get"
-    # This runs the command. If it fails, libraries of an earlier build may lie beside the new ones.
+    # Also a smoke test: it can fail if libraries from an earlier build remain next to the new ones.
     make_caches >/dev/null 2>&1 </dev/null || return 1
     touch -r "$begun" "$stamp"
 }
@@ -45,14 +61,17 @@ build() {
     echo "logkv: building ..." >&2
     log=$(mktemp "${TMPDIR:-/tmp}/logkv-build.XXXXXX")
     before=$(mktemp "${TMPDIR:-/tmp}/logkv-stamp.XXXXXX")
-    # From the root, for Maven looks for .mvn from where it stands. Tests and format belong to verify.
-    # Not -q: that hides the warnings that failed a compile. What the log says beyond the progress
-    # is shown on failure. The old jars go first: one that is still running keeps its own.
-    rm -rf "$engine" "$lz4" "$cli" "$lib" "$cache" "$cache_to_get"
+    # Delete the old jars instead of overwriting them: a running JVM may still have them open.
+    for jar in $jars; do
+        rm -f "$root/$jar"
+    done
+    rm -rf "$lib" "$cache" "$cache_to_get"
+    # Run in the root, because Maven looks for .mvn from its working directory. Tests and the format
+    # check are left to 'verify'. No -q, which would hide the warnings that fail a compilation.
     if (cd "$root" && ./mvnw -B -DskipTests -Dmaven.test.skip=true -Dspotless.check.skip=true \
         -pl cli -am package) >"$log" 2>&1 </dev/null; then
         make_caches >/dev/null 2>&1 </dev/null || :
-        # The time from before the build: what was edited meanwhile is built next time.
+        # Stamp the start time, so that edits made during the build trigger another one.
         touch -r "$before" "$stamp"
         rm -f "$log" "$before"
     else
@@ -65,7 +84,7 @@ build() {
 
 prepare() {
     if ! up_to_date; then
-        # One build at a time: the second launcher waits and then finds the work done.
+        # One build at a time: a second launcher waits and then finds the jars up to date.
         mkdir -p "$state" || exit 1
         (
             if command -v flock >/dev/null 2>&1; then

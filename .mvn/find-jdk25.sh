@@ -1,14 +1,14 @@
 #!/bin/sh
-# Prints the home directory of a JDK 25 or newer, or says what to install and exits 1.
+# Prints the home directory of a JDK 25 or newer, or prints installation hints and exits with 1.
 #
-# Looked for, in this order:
+# Search order:
 #   1. JAVA_HOME, if it is a JDK 25 or newer
 #   2. the JDK that `java` on the PATH belongs to, if it is 25 or newer
-#   3. the usual places of this system: first an exact 25, then anything newer
+#   3. the standard install locations: version 25 first, then any newer one
 #
 # With the argument 'java', a runtime without a compiler is enough.
 #
-# LOGKV_JDK_DIRS, if set, replaces the usual places: directories that hold JDKs, separated by ':'.
+# LOGKV_JDK_DIRS, if set, replaces the standard locations: directories that contain JDKs, separated by ':'.
 
 set -u
 
@@ -43,8 +43,8 @@ if [ -n "${JAVA_HOME:-}" ]; then
     take_if_wanted_or_newer "$JAVA_HOME"
 fi
 
-# 2. java on the PATH. A link leads to its JDK at once; a shim of a version manager has to be asked, and
-# so has /usr/bin/java of macOS.
+# 2. java on the PATH. A symbolic link resolves to its JDK directly. A version manager's shim, and
+# /usr/bin/java on macOS, must be run to report java.home.
 if on_path=$(command -v java 2>/dev/null) && [ -n "$on_path" ]; then
     real=$(readlink -f "$on_path" 2>/dev/null) || real=$on_path
     home=${real%/bin/java}
@@ -57,7 +57,7 @@ if on_path=$(command -v java 2>/dev/null) && [ -n "$on_path" ]; then
     fi
 fi
 
-# 3. The usual places. $1 is -eq or -ge.
+# 3. The standard locations. $1 is -eq or -ge.
 take_from_usual_places() {
     if [ -n "${LOGKV_JDK_DIRS+set}" ]; then
         rest=$LOGKV_JDK_DIRS:
@@ -96,9 +96,9 @@ LogKV needs a JDK 25 or newer, and none was found. Install one, for example:
     sdk install java 25-tem            (SDKMAN)
     brew install temurin@25            (macOS)
 
-If one is installed in an unusual place, let JAVA_HOME point at its directory.
+If one is installed in a non-standard location, set JAVA_HOME to its directory.
 MESSAGE
 if [ -n "${LOGKV_JDK_DIRS+set}" ]; then
-    printf "LOGKV_JDK_DIRS is '%s', so the usual places were not searched.\n" "$LOGKV_JDK_DIRS" >&2
+    printf "LOGKV_JDK_DIRS is '%s', so the standard locations were not searched.\n" "$LOGKV_JDK_DIRS" >&2
 fi
 exit 1

@@ -1,8 +1,8 @@
-# Read by the launcher before it starts a JVM: makes the C locale C.UTF-8.
+# Sourced by the launcher before it starts a JVM: replaces the C locale with C.UTF-8.
 #
-# In the C locale, as in cron jobs and many containers, the JVM can neither decode arguments outside ASCII nor open files of
-# such names. The same happens with a locale that is not installed. Where there is no C.UTF-8 nothing changes, and the
-# command line refuses such arguments. Without the command 'locale', as with musl, the variables decide.
+# In the C locale, which is common in cron jobs and containers, the JVM can neither decode non-ASCII arguments nor open files
+# with non-ASCII names. The same applies to a locale that is not installed. If C.UTF-8 is unavailable, this has no effect and
+# the CLI rejects such arguments. Without the 'locale' command, as with musl, only the environment variables are checked.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
 C | POSIX) charmap=US-ASCII ;;
 *) charmap=$(locale charmap 2>/dev/null) || charmap= ;;

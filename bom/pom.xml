@@ -13,9 +13,9 @@
     <artifactId>logkv-bom</artifactId>
     <packaging>pom</packaging>
     <name>LogKV BOM</name>
-    <description>One version for all libraries of LogKV: import it into dependencyManagement.</description>
+    <description>Aligns the versions of all LogKV libraries. Import it in dependencyManagement.</description>
 
-    <!-- What programs depend on. -->
+    <!-- The published libraries. -->
     <dependencyManagement>
         <dependencies>
             <dependency>

@@ -12,13 +12,13 @@
 
     <artifactId>logkv</artifactId>
     <name>LogKV engine</name>
-    <description>The store itself; no runtime dependency but the JDK.</description>
+    <description>The storage engine. It has no runtime dependencies other than the JDK.</description>
 
     <properties>
         <locales.skip>false</locales.skip>
     </properties>
 
-    <!-- Nothing but test and provided scope may ever stand here: the engine has no runtime
-         dependency. Tests that need the simulated file system live in engine-tests, because
-         testkit depends on the engine and Maven allows no cycle. -->
+    <!-- Add only test or provided dependencies: the engine has no runtime dependencies. Tests that
+         need the simulated file system are in engine-tests, because testkit depends on the engine
+         and Maven does not allow cycles. -->
 </project>

@@ -19,7 +19,7 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module. -->
+        <!-- Binds simulated mappings to their arenas. ALL-UNNAMED covers the class path. -->
         <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Fills a store whose tables are compressed as asked, opens it again and reads it. */
+/** Fills a store using the given table compression, reopens it and reads it back. */
 public final class Consumer {
 
     private static final int ENTRIES = 10_000;
