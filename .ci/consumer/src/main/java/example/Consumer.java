@@ -18,8 +18,7 @@ public final class Consumer {
     public static void main(String[] args) {
         Path directory = Path.of(args[0]);
         Compression compression = Compression.valueOf(args[1]);
-        try (LogKV db =
-                LogKV.open(directory, Options.builder().compression(compression).build())) {
+        try (LogKV db = LogKV.open(directory, Options.builder().compression(compression).build())) {
             for (int i = 0; i < ENTRIES; i++) {
                 db.put(key(i), value(i));
             }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of docs/format/codecs.md, literally. Users have stored them: if a test here fails, the
- * code is wrong, never the expected bytes.
+ * Pins the exact bytes specified in docs/format/codecs.md. Users have stored data in this format,
+ * so if a test fails, fix the code and never the expected bytes.
  */
 @Tag("text")
 class CodecFormatTest {
@@ -165,7 +165,7 @@ class CodecFormatTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the type of a list does not say that it may have nulls
+    @SuppressWarnings("NullAway") // the list's type does not declare nullable elements
     void lists_areTheirElementsWithLengths() {
         Codec<List<String>> lists = Codec.ofList(Codec.ofString());
 

@@ -46,7 +46,7 @@ class CodecTest {
 
     private record Tree(String name, List<Tree> branches) {}
 
-    @SuppressWarnings("ArrayRecordComponent") // users have them
+    @SuppressWarnings("ArrayRecordComponent") // users write such records
     private record Picture(byte[] pixels) {}
 
     private record Appointment(LocalDate day, List<LocalDate> others) {}
@@ -182,7 +182,7 @@ class CodecTest {
         assertThat(trees.decode(trees.encode(tree))).isEqualTo(tree);
     }
 
-    /** From lengths of one byte to lengths of three. */
+    /** Covers length prefixes of one to three bytes. */
     @ParameterizedTest
     @ValueSource(ints = {0, 126, 127, 128, 16_382, 16_383, 100_000})
     void componentsOfAnyLength_roundTrip(int length) {
@@ -267,7 +267,7 @@ class CodecTest {
         assertRefused(PEOPLE, "", "Person with at most 3 components, found 0 bytes");
         assertRefused(PEOPLE, "01", "component name of ");
         assertRefused(PEOPLE, "0104", "expected 3 more bytes at 2");
-        assertRefused(PEOPLE, "018000", "expected a length before 3"); // not the shortest
+        assertRefused(PEOPLE, "018000", "expected a length before 3"); // overlong encoding
         assertRefused(PEOPLE, "01ffffffff0f", "expected a length before 6"); // beyond an int
         assertRefused(PEOPLE, "01ffffffffffff", "expected a length before 6");
         assertRefused(PEOPLE, "0202610261", "component age of ");
@@ -297,7 +297,7 @@ class CodecTest {
     }
 
     @Test
-    @SuppressWarnings({"NullAway", "NullOptional"}) // what those get who have no such checks
+    @SuppressWarnings({"NullAway", "NullOptional"}) // simulates a caller without null checking
     void nullInsteadOfAnEmptyOptional_isRefused() {
         var task = new Task2("a", 1, 0, false, List.of(), null, null);
 
@@ -308,7 +308,7 @@ class CodecTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the type of a list does not say that it may have nulls
+    @SuppressWarnings("NullAway") // the list's type does not declare nullable elements
     void lists_roundTripWithNulls_andCannotBeChanged() {
         Codec<List<String>> lists = Codec.ofList(Codec.ofString());
         List<String> list = Arrays.asList("a", null, "");

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every codec for keys does, and what each refuses. */
+/** Tests the contract that all key codecs share, and the inputs that each rejects. */
 class KeyCodecTest {
 
     private static final int RANDOM_VALUES = 60;
@@ -206,7 +206,7 @@ class KeyCodecTest {
         return text.toString();
     }
 
-    /** Few bytes of few kinds, so that many arrays begin alike. */
+    /** Returns a short array over a small alphabet, so that many arrays share a prefix. */
     private static byte[] bytes(RandomGenerator random) {
         byte[] bytes = new byte[random.nextInt(4)];
         for (int i = 0; i < bytes.length; i++) {
@@ -236,7 +236,7 @@ class KeyCodecTest {
                 .allSatisfy(v -> assertThat(twice.encode(v)).isEqualTo(keys.codec().encode(v)));
     }
 
-    /** The second part is less where the first one is greater, and must not count there. */
+    /** The second parts are ordered opposite to the first parts, and must not affect the result. */
     @ParameterizedTest
     @MethodSource("allKeys")
     <T> void firstPartOfATuple_decidesTheOrder(Keys<T> keys) {
@@ -296,7 +296,7 @@ class KeyCodecTest {
         }
     }
 
-    /** A value has one key only, so bytes that can be read are those that would be written. */
+    /** Encodings are canonical: any bytes that decode must encode back to the same bytes. */
     @ParameterizedTest
     @MethodSource("allKeys")
     <T> void changedBytes_areRefused_orTheKeyOfAnotherValue(Keys<T> keys) {
@@ -310,7 +310,8 @@ class KeyCodecTest {
                 }
                 try {
                     assertThat(codec.encode(codec.decode(changed))).isEqualTo(changed);
-                } catch (IllegalArgumentException | DateTimeException e) { // or of the mapping
+                } catch (IllegalArgumentException
+                        | DateTimeException e) { // from a mapping function
                     assertThat(e).hasMessageMatching("(?s).+");
                 }
             }
@@ -345,7 +346,7 @@ class KeyCodecTest {
                 .withMessageEndingWith("at index " + index);
     }
 
-    /** Among them, the long forms and the surrogates that some programs write as UTF-8. */
+    /** Includes overlong encodings and the surrogates that some programs write as UTF-8. */
     @ParameterizedTest
     @CsvSource({"80", "c3", "c080", "eda080", "f4908080", "61ff", "e282"})
     void textThatIsNotUtf8_isRefused(String hex) {
@@ -371,7 +372,7 @@ class KeyCodecTest {
         assertRefused(KeyCodec.ofEnum(DayOfWeek.class), "61", "DayOfWeek.a");
     }
 
-    /** No digits; one too many or too few; digits that are not the shortest; the other sign. */
+    /** Covers no digits, one digit too many or too few, non-minimal digits and the wrong sign. */
     @ParameterizedTest
     @CsvSource({
         "80000000",

@@ -11,7 +11,7 @@ class RangeTest {
 
     private static final byte[] NONE = {};
 
-    /** In order. */
+    /** In ascending order. */
     private static final List<byte[]> KEYS =
             List.of(
                     NONE,
@@ -94,9 +94,12 @@ class RangeTest {
         }
     }
 
-    /** All keys would be wrong: whoever goes on behind the last prefix expects none. */
+    /**
+     * A null bound must not mean all keys: a caller that resumes after the last prefix expects
+     * none.
+     */
     @Test
-    @SuppressWarnings("NullAway") // what those get who have no such check
+    @SuppressWarnings("NullAway") // simulates a caller without null checking
     void behindAPrefixThatNothingIsBehind_isRefusedInWords() {
         assertThatThrownBy(() -> Range.from(Range.prefix(bytes(0xff)).to()))
                 .isInstanceOf(NullPointerException.class)

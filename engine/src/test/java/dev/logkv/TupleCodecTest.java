@@ -121,7 +121,7 @@ class TupleCodecTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // what those get who have no such check
+    @SuppressWarnings("NullAway") // simulates a caller without null checking
     void nullParts_areRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> VISITS.encode(new Visit("ada", null)))

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Words that no source of the project contains, and why. */
+/** Checks that no source file contains a forbidden word. */
 final class ForbiddenWords {
 
     private static final Pattern UNSAFE =
@@ -14,12 +14,12 @@ final class ForbiddenWords {
     private static final Pattern SLEEP =
             Pattern.compile("\\bThread\\s*\\.\\s*sleep\\b|\\bTimeUnit\\b[\\s\\w.]*\\.\\s*sleep\\b");
 
-    /** In two halves, so that this file passes its own check. */
+    /** Split in two, so that this file passes its own check. */
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME)\\b");
 
     private ForbiddenWords() {}
 
-    /** What one file does against the rule, in words; empty if nothing. */
+    /** Returns a message for each violation in a file. */
     static List<String> violations(JavaSource source) {
         var violations = new ArrayList<String>();
         String code = source.code();
@@ -31,7 +31,7 @@ final class ForbiddenWords {
         return violations;
     }
 
-    /** The test kit is part of every test. */
+    /** The test kit counts as test code. */
     private static boolean isTest(String path) {
         return path.contains("src/test/") || path.startsWith("testkit/");
     }

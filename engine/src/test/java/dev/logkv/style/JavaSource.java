@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One Java file as the checks see it.
+ * A Java source file prepared for the style checks.
  *
- * @param path where it is, for messages
- * @param text the whole file
- * @param code the same, with comments and the contents of literals blanked out; offsets and line
- *     numbers are those of {@code text}
+ * @param path the file's path, for messages
+ * @param text the full text
+ * @param code the text with comments and the contents of literals blanked out; offsets and line
+ *     numbers match {@code text}
  */
 record JavaSource(String path, String text, String code) {
 
@@ -57,7 +57,10 @@ record JavaSource(String path, String text, String code) {
         }
     }
 
-    /** The root of the project: given by the build, or looked for from the working directory up. */
+    /**
+     * Returns the project root, as set by the build or found by searching up from the working
+     * directory.
+     */
     static Path projectRoot() {
         String given = System.getProperty("logkv.root");
         if (given != null) {
@@ -106,7 +109,8 @@ record JavaSource(String path, String text, String code) {
     }
 
     /**
-     * Where the comment or literal that starts at an offset ends; the offset itself if none does.
+     * Returns the end of the comment or literal that starts at an offset, or the offset if none
+     * starts there.
      */
     private static int endOfLiteralOrComment(String text, int at) {
         if (text.startsWith("//", at)) {

@@ -8,11 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The order of the engine's packages: a package may use only packages of earlier layers, never
- * another one of its own layer. So a reader can understand the engine from the top down, and no two
- * packages ever need each other.
+ * Enforces the layering of the engine's packages: a package may use only packages of earlier
+ * layers, and none of its own layer. This rules out cycles and lets the engine be read layer by
+ * layer.
  *
- * <p>Every qualified name in the code counts, in an import or not; comments and literals do not.
+ * <p>Every qualified name in the code counts, whether in an import or not. Comments and literals do
+ * not.
  */
 final class LayerRule {
 
@@ -40,11 +41,11 @@ final class LayerRule {
                     Set.of("store"),
                     Set.of("tool"));
 
-    /** The only uses that go upwards: from a type, to a type or a package. */
+    /** The only allowed dependencies on later layers, from a type to a type or a package. */
     private static final Map<String, Set<String>> EXCEPTIONS =
-            // The static methods of the API have to name what opens, verifies and repairs a store,
-            // and the codecs and resources that they return. A bucket makes the map of itself.
-            // Backups are made without an open store.
+            // The API's static methods must refer to the classes that open, verify and repair a
+            // store, and to the codecs and resources that they return. A bucket creates its own map
+            // view. Backups are made without an open store.
             Map.of(
                     "dev.logkv.LogKV",
                     Set.of(
@@ -62,7 +63,8 @@ final class LayerRule {
                     Set.of("dev.logkv.engine.store.StoreResources"));
 
     /**
-     * Who may name {@code java.nio.file.Path}; only {@code fs} may name the rest of its package.
+     * The packages that may use {@code java.nio.file.Path}. Only {@code fs} may use the rest of
+     * {@code java.nio.file}.
      */
     private static final Set<String> PATH_USERS =
             Set.of(API, "fs", "admin", "copy", "backup", "store", "tool");
@@ -74,7 +76,7 @@ final class LayerRule {
 
     private LayerRule() {}
 
-    /** What one file does against the rule, in words; empty if nothing. */
+    /** Returns a message for each violation in a file. */
     static List<String> violations(JavaSource source) {
         if (source.packageName().isEmpty()) {
             return List.of(); // a module declaration names all packages

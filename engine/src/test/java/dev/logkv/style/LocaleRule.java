@@ -29,28 +29,27 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program writes and reads is the same in every locale, time zone and default charset. So no
- * call takes any of these from the machine that it runs on: each is named where it matters.
+ * Forbids calls that depend on the default locale, time zone or charset, so that input and output
+ * are the same on every machine.
  *
- * <p>Works on the syntax alone: the types of what is called are not known, its names and numbers of
- * arguments are.
+ * <p>The check is syntactic: it sees method names and argument counts, but not types.
  */
 final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
 
-    /** Conversions that write digits, letters of a case, or dates. */
+    /** Format conversions that depend on the locale: digits, case mapping and dates. */
     private static final Pattern DEPENDENT =
             Pattern.compile("%(\\d+\\$|<)?[-#+ 0,(]*\\d*(\\.\\d+)?([deEfgGaAS]|[tT][a-zA-Z])");
 
     private static final Pattern LINE_END = Pattern.compile("%[n]");
 
-    /** Formats that begin with a locale. */
+    /** Formatting methods that take a locale as their first argument. */
     private static final Set<String> FORMATS = Set.of("format", "printf");
 
-    /** Methods that take the machine's setting when they are called without arguments. */
+    /** Methods that use a platform default when called without arguments. */
     private static final Set<String> WITHOUT_ARGUMENTS =
             Set.of("toLowerCase", "toUpperCase", "getBytes", "systemDefault", "defaultCharset");
 
-    /** The same, of these types only. */
+    /** Methods that use a platform default only when called on these types. */
     private static final Map<String, Set<String>> OF_TYPES =
             Map.of(
                     "now", Set.of("LocalDate", "LocalTime", "LocalDateTime", "ZonedDateTime"),
@@ -58,7 +57,10 @@ final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
                     "getInstance", Set.of("Calendar", "Collator", "NumberFormat", "DateFormat"),
                     "lineSeparator", Set.of("System"));
 
-    /** Types that take a charset or a locale last, and how many arguments come before it. */
+    /**
+     * Types that take a charset or a locale as their last argument, with the number of arguments
+     * before it.
+     */
     private static final Map<String, Integer> NAMED_AFTER =
             Map.of(
                     "DecimalFormat", 1,
@@ -76,7 +78,7 @@ final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
     private final List<String> violations = new ArrayList<>();
     private final PositionOf positions;
 
-    /** Where a piece of syntax begins in the file. */
+    /** Returns the position of a syntax node in the file. */
     private interface PositionOf {
         long start(Tree tree);
     }
@@ -86,7 +88,7 @@ final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
         this.positions = positions;
     }
 
-    /** What some files do against the rule, in words; empty if nothing. */
+    /** Returns a message for each violation in the files. */
     static List<String> violations(List<JavaSource> sources) throws IOException {
         var found = new ArrayList<String>();
         Map<URI, JavaSource> files =
@@ -156,12 +158,12 @@ final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
         return super.visitNewClass(made, null);
     }
 
-    /** A test that sets the default locale puts it back. */
+    /** Allows a test to read the default locale in order to restore it. */
     private boolean isRemembered(String method) {
         return method.equals("getDefault") && source.path().contains("src/test/");
     }
 
-    /** Returns whether a format is written out here, and nothing in it depends on a locale. */
+    /** Returns whether a format is a literal with no locale-dependent conversion. */
     private static boolean isIndependent(ExpressionTree format) {
         return switch (format) {
             case LiteralTree literal ->
@@ -203,7 +205,7 @@ final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
                                 why));
     }
 
-    /** A source as the compiler reads it. */
+    /** An in-memory source file for the compiler. */
     private static final class Text extends SimpleJavaFileObject {
 
         private final JavaSource source;

@@ -94,7 +94,7 @@ class LocaleRuleTest {
                 .isEmpty();
     }
 
-    /** Checks expressions, each in a file that has its number for a name. */
+    /** Checks each expression in its own file, named after its index. */
     private static List<String> violations(List<String> expressions) throws IOException {
         return LocaleRule.violations(
                 IntStream.range(0, expressions.size())

@@ -7,13 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What may touch a mapping: single accesses and copies. Where the device cannot read a page, the
- * JVM turns the signal into an error there. In other code it may end the process: in the comparison
- * of {@code mismatch}, in checksums and compressors over a buffer, in some searches for the end of
- * a string.
+ * Restricts access to memory-mapped files to single loads, stores and copies. If the disk cannot
+ * read a page, the JVM turns the signal into an error in those operations. In others it may crash:
+ * {@code mismatch}, checksums and compressors over a buffer, and some searches for the end of a
+ * string.
  *
- * <p>Which segments are mappings does not show in a source. So the calls are reported wherever they
- * are, unless the file is one of those that use them on memory of their own.
+ * <p>The source does not show which segments are mapped, so these calls are reported everywhere
+ * except in files known to use them on unmapped memory.
  */
 final class MappedAccessRule {
 
@@ -22,7 +22,7 @@ final class MappedAccessRule {
                     "\\b(?!Arrays\\b|StoredChecksum\\b)(\\w+|\\))\\s*\\.\\s*"
                             + "(mismatch|fill|asByteBuffer|getString)\\s*\\(");
 
-    /** By file: the calls that are right there, and why. */
+    /** The allowed calls by file, each with its reason. */
     private static final Map<String, Map<String, String>> ALLOWED =
             Map.of(
                     "DiskFile.java",

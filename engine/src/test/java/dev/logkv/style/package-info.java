@@ -1,4 +1,7 @@
-/** Checks of the sources themselves: the order of the packages, and words that must not appear. */
+/**
+ * Style checks on the source code: package layering, forbidden words, locale independence and
+ * access to mapped memory.
+ */
 @NullMarked
 package dev.logkv.style;
 

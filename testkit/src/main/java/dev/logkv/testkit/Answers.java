@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what a store answers with what it should, and folds it into a number, so that runs under
- * several options can be compared with each other.
+ * Compares a store's results with the expected ones and folds them into a hash, so that runs with
+ * different options can be compared.
  */
 final class Answers {
 
     private long number;
 
-    /** Returns what the store has answered so far, as a number. */
+    /** Returns the hash of all results so far. */
     long number() {
         return number;
     }
@@ -59,7 +59,7 @@ final class Answers {
         expect(IllegalStateException.class, what, call);
     }
 
-    /** Fails unless a call fails as it should. */
+    /** Fails unless the call throws the expected exception. */
     void expect(
             Class<? extends RuntimeException> refusal,
             String what,

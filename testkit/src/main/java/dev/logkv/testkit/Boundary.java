@@ -4,7 +4,9 @@ import dev.logkv.testkit.PendingOperation.Write;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An instant at which the machine may stop: just before a call, or where the driver says so. */
+/**
+ * A crash point: the instant before a mutating file system call, or one that the test driver marks.
+ */
 public final class Boundary {
 
     private final SimulatedFileSystem fs;
@@ -14,10 +16,10 @@ public final class Boundary {
     private final @Nullable Write inFlight;
 
     /**
-     * Names the instant.
+     * Creates a boundary.
      *
-     * @param freshOrder of the first operation since the boundary before
-     * @param inFlight the write that is about to begin
+     * @param freshOrder the order of the first operation since the previous boundary
+     * @param inFlight the write that is about to start, if any
      */
     Boundary(
             SimulatedFileSystem fs,
@@ -32,23 +34,22 @@ public final class Boundary {
         this.inFlight = inFlight;
     }
 
-    /** Returns which boundary it is, counted from 0. */
+    /** Returns the index of this boundary, starting at 0. */
     public long number() {
         return number;
     }
 
-    /** Returns what was about to happen, in words. */
+    /** Returns a description of the crash point, such as the call that was about to run. */
     public String label() {
         return label;
     }
 
     /**
-     * Returns the states that a crash here could leave, at most {@link CrashOptions#imagesMax} and
-     * none twice. The stream is lazy, and to be consumed before the file system changes.
+     * Returns up to {@link CrashOptions#imagesMax} distinct images that a crash here could leave.
+     * The stream is lazy and must be consumed before the file system changes.
      *
-     * @param obligations fingerprint of what the store has acknowledged. An image with the same
-     *     bytes is made again when it has changed: a store that promised more in the meantime may
-     *     now fail on it
+     * @param obligations a fingerprint of the acknowledged writes. When it changes, an image with
+     *     the same bytes is generated again, because it may now lack an acknowledged write
      */
     public Stream<CrashImage> images(long obligations) {
         synchronized (fs) {
@@ -57,12 +58,12 @@ public final class Boundary {
         }
     }
 
-    /** Returns what the death of the process leaves here: everything. */
+    /** Returns the image after a process crash here, which loses nothing. */
     public CrashImage processDeath() {
         return image(new CrashState.ProcessDeath("kill"));
     }
 
-    /** Returns the least that a power loss leaves here: only what is durable. */
+    /** Returns the image after a power loss here in which only durable data survives. */
     public CrashImage powerLoss() {
         return image(CrashState.PowerLoss.nothing());
     }

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of a batch: a put, a delete, or the delete of a range. Keys and values are text, one
- * byte for each character, so that a failure can be read.
+ * One operation of a batch: a put, a delete or a range deletion. Keys and values are strings with
+ * one byte per character, which keeps failure messages readable.
  *
- * @param bucket name, empty for the default one
- * @param key text of the key, or the first of the range
- * @param value text of the value, or null for a delete
- * @param timeToLiveMillis after which the value expires, or 0 for never
- * @param to the first key behind the range, empty for none; null if only one key changes
+ * @param bucket the bucket name, empty for the default bucket
+ * @param key the key, or the start of the range
+ * @param value the value, or null for a delete
+ * @param timeToLiveMillis the time to live, or 0 for no expiry
+ * @param to the exclusive end of the range, empty if unbounded; null for a single-key operation
  */
 public record Change(
         String bucket,
@@ -53,12 +53,12 @@ public record Change(
         return new Change(bucket, key, null, 0, null);
     }
 
-    /** Returns a delete of all keys from one on, up to another or, if that is empty, to the end. */
+    /** Returns a range deletion of {@code [from, to)}. An empty {@code to} means no upper bound. */
     public static Change deleteRange(String bucket, String from, String to) {
         return new Change(bucket, from, null, 0, to);
     }
 
-    /** Returns the keys that a delete of a range is about, or null for any other change. */
+    /** Returns the range of a range deletion, or null for any other change. */
     @Nullable Range range() {
         if (to == null) {
             return null;
@@ -66,7 +66,7 @@ public record Change(
         return to.isEmpty() ? Range.from(bytes(key)) : Range.of(bytes(key), bytes(to));
     }
 
-    /** Returns the batch of some changes, whose buckets exist. */
+    /** Returns a function that adds the changes to a batch. Their buckets must exist. */
     public static Consumer<Batch> batch(LogKV db, List<Change> changes) {
         return batch -> changes.forEach(change -> change.addTo(batch, db));
     }
@@ -85,7 +85,7 @@ public record Change(
         }
     }
 
-    /** Returns a change of the same length with another value. */
+    /** Returns this change with its value in upper case: same length, different bytes. */
     Change inUpperCase() {
         return value == null
                 ? this

@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import dev.logkv.Cursor;
 import java.util.List;
 
-/** A cursor that is open, what it has to show, and where it is. */
+/** An open cursor that is checked, step by step, against the entries that the model expects. */
 final class CheckedCursor {
 
     private final Cursor cursor;
@@ -18,10 +18,10 @@ final class CheckedCursor {
     }
 
     /**
-     * Takes a cursor that was opened just now, and notes what it should show.
+     * Wraps a newly opened cursor and computes its expected entries.
      *
-     * @param bucket of the model
-     * @param sequence at which it reads
+     * @param bucket the bucket's id in the model
+     * @param sequence the sequence number at which the cursor reads
      */
     static CheckedCursor of(
             Cursor cursor, ModelSession session, int bucket, RangeShape range, long sequence) {
@@ -36,7 +36,7 @@ final class CheckedCursor {
         return new CheckedCursor(cursor, entries, session.answers);
     }
 
-    /** Moves behind the last entry. */
+    /** Moves past the last entry, checking each one. */
     void moveToEnd() {
         move(entries.size() + 1 - next);
         answers.record(entries.size());
@@ -68,7 +68,7 @@ final class CheckedCursor {
         answers.expectIllegalState("a closed cursor", cursor::next);
     }
 
-    /** Its store was closed. */
+    /** Checks that the cursor rejects use after its store was closed. */
     void checkUnusable() {
         answers.expectIllegalState("a cursor of a closed store", cursor::next);
         cursor.close();

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The immutable content of a file: a length and its pages, which other contents share. Bytes of the
- * last page beyond the length are zero.
+ * The immutable content of a file: a length and copy-on-write pages shared with other contents.
+ * Bytes of the last page beyond the length are zero.
  */
 final class Content {
 
@@ -39,7 +39,7 @@ final class Content {
         return size;
     }
 
-    /** Equal for equal contents, and in practice for no others. */
+    /** Returns a 64-bit hash of the content. Collisions are assumed not to occur. */
     long hash() {
         return hash;
     }
@@ -48,12 +48,15 @@ final class Content {
         return pages.length;
     }
 
-    /** Returns a page, of zeros beyond the last one. */
+    /** Returns a page, or a zero page for an index past the end. */
     Page page(int index) {
         return index < pages.length ? pages[index] : Page.ZERO;
     }
 
-    /** Copies what there is from an offset on, and returns how many bytes that was. */
+    /**
+     * Copies bytes from an offset until the target is full or the content ends, and returns the
+     * count.
+     */
     long read(long offset, MemorySegment target) {
         long count = Math.max(0, Math.min(target.byteSize(), size - offset));
         for (long done = 0; done < count; ) {
@@ -66,7 +69,7 @@ final class Content {
         return count;
     }
 
-    /** Copies everything but zeros into memory that is all zeros. */
+    /** Copies the non-zero pages into zero-filled memory. */
     void copyTo(MemorySegment zeros) {
         for (int i = 0; i < pages.length; i++) {
             if (pages[i] != Page.ZERO) {
@@ -78,7 +81,7 @@ final class Content {
         }
     }
 
-    /** Makes one content from another; only the pages that change are copied. */
+    /** Derives new content from a base, copying only the pages that change. */
     static final class Builder {
 
         private final Content base;
@@ -93,7 +96,7 @@ final class Content {
             this.changed = new byte[pages.length][];
         }
 
-        /** Grows it with zeros, if it is shorter. */
+        /** Extends the content with zeros if it is shorter than the given length. */
         Builder extend(long bytes) {
             if (bytes > size) {
                 size = bytes;
@@ -108,7 +111,10 @@ final class Content {
             return this;
         }
 
-        /** Grows it with the bytes that another file had at the same place. */
+        /**
+         * Extends the content with another file's bytes at the same offsets, to simulate stale
+         * blocks.
+         */
         Builder extend(long bytes, Content stale) {
             long offset = size;
             extend(bytes);
@@ -123,7 +129,7 @@ final class Content {
             return this;
         }
 
-        /** Stores bytes; those beyond the length are lost. */
+        /** Overwrites bytes, ignoring any beyond the length. */
         Builder store(long offset, MemorySegment bytes) {
             long count = Math.min(bytes.byteSize(), size - offset);
             for (long done = 0; done < count; ) {
@@ -136,7 +142,7 @@ final class Content {
             return this;
         }
 
-        /** Stores a whole page; what is beyond the length is lost. */
+        /** Overwrites a page, ignoring any bytes beyond the length. */
         Builder store(int index, Page page) {
             long offset = (long) index * Page.BYTES;
             if (offset + Page.BYTES > size) {

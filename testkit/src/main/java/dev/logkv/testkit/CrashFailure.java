@@ -2,7 +2,10 @@ package dev.logkv.testkit;
 
 import java.util.stream.Collectors;
 
-/** A crash image from which a store did not come up as it must, with all that reproduces it. */
+/**
+ * Reports an incorrect recovery from a crash image, with the workload, seed and command that
+ * reproduce it.
+ */
 public final class CrashFailure extends AssertionError {
 
     private static final long serialVersionUID = 1L;

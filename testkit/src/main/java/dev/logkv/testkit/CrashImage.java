@@ -6,7 +6,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a crash left on the device. Its content is shared with other images; opening one is cheap.
+ * The directories and files that one simulated crash left on disk. Images share their pages, so
+ * opening one is cheap.
  */
 public final class CrashImage {
 
@@ -43,14 +44,17 @@ public final class CrashImage {
         return hash;
     }
 
-    /** Returns its number of boundary and what survived: the same in every run of the same seed. */
+    /**
+     * Returns the boundary number and the name of the crash state. It is the same in every run with
+     * the same seed.
+     */
     public String name() {
         return name;
     }
 
     /**
-     * Returns whether only the process died. Then everything that was acknowledged must be there,
-     * in any durability mode; after a power loss only what was acknowledged as durable.
+     * Returns whether this was a process crash rather than a power loss. All acknowledged writes
+     * must survive a process crash; only those acknowledged as durable must survive a power loss.
      */
     public boolean isProcessDeath() {
         return processDeath;
@@ -62,16 +66,17 @@ public final class CrashImage {
     }
 
     /**
-     * Opens it as a file system that cannot crash. Close it, to give its memory to the next one.
+     * Opens the image as a file system that cannot crash. Close it so that the next image can reuse
+     * its memory.
      */
     public SimulatedFileSystem open() {
         return restore(new SimulatedFileSystem(null, pool));
     }
 
     /**
-     * Opens it as a file system that can crash in its turn. If only the process died, what was not
-     * durable then still is not, and a loss of power takes it; unless the process died in the
-     * middle of a store or a write, which this simulation takes for durable.
+     * Opens the image as a file system that can crash again. After a process crash, unsynced data
+     * remains unsynced, so a power loss can still discard it. The exception is a crash in the
+     * middle of a write or a memory-mapped store: that image is treated as fully durable.
      */
     public SimulatedFileSystem openCrashable(CrashOptions options) {
         SimulatedFileSystem fs = new SimulatedFileSystem(options, pool);

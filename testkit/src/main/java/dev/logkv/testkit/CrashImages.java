@@ -23,28 +23,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses which of the states that a crash could leave at one boundary become images.
+ * Enumerates the states that a crash at one boundary could leave, and samples them as images.
  *
- * <p>The states come in families: prefixes, subsets, torn operations and so on. While there are few
- * they are all taken. When there are more than the bound, every family gives one state in turn, in
- * an order that the seed decides, so that no family starves.
+ * <p>States are grouped into families: prefixes of the pending operations, subsets, torn operations
+ * and so on. If they fit within the limit, all are used. Otherwise the families take turns, each in
+ * a seeded random order, so that every family is represented.
  */
 final class CrashImages {
 
-    /** The device writes so many bytes as a whole or not at all. */
+    /** The unit that the disk writes atomically. */
     static final int SECTOR_BYTES = 512;
 
-    /** With so many operations or fewer every subset is a state. */
+    /** The maximum number of pending operations for which every subset is enumerated. */
     private static final int EXHAUSTIVE_MAX = 6;
 
     private static final int RANDOM_SUBSETS = 64;
 
-    /**
-     * States that were seen already cost an attempt; so many are made for one image that counts.
-     */
+    /** The number of states tried per requested image. Duplicates use up attempts. */
     private static final int ATTEMPTS_PER_IMAGE = 4;
 
-    /** States of one kind, each made when its turn comes. */
+    /** A group of similar states, created lazily by index. */
     private record Family(int count, IntFunction<CrashState> state) {}
 
     private final Snapshot snapshot;
@@ -56,7 +54,10 @@ final class CrashImages {
     private final List<PendingOperation> pending;
     private final BitSet all = new BitSet();
 
-    /** What changes names and lengths, without which bytes of a new file cannot be seen. */
+    /**
+     * The pending metadata operations (names and lengths), without which a new file's data is
+     * invisible.
+     */
     private final BitSet structure = new BitSet();
 
     private final BitSet bytes = new BitSet();
@@ -86,7 +87,10 @@ final class CrashImages {
                 .limit(options.imagesMax());
     }
 
-    /** The death of the process demands more, so the same bytes after a power loss show nothing. */
+    /**
+     * A process crash has the stricter requirements, so it also covers a power loss with the same
+     * bytes.
+     */
     private boolean isNew(CrashImage image) {
         long seen = Page.mix(image.contentHash(), obligations);
         if (options.seen().contains(Page.mix(seen, 1))) {
@@ -108,7 +112,7 @@ final class CrashImages {
         return families;
     }
 
-    /** Goes through the families side by side, through each in an order of its own. */
+    /** Interleaves the families round-robin, each in its own shuffled order. */
     private Stream<CrashState> inTurn(List<Family> families) {
         List<int[]> orders = new ArrayList<>();
         int longest = 0;
@@ -136,10 +140,11 @@ final class CrashImages {
                                                                 .apply(orders.get(i)[turn])));
     }
 
-    // ---- the process died
+    // ---- Process crash
 
     /**
-     * Bytes stored since the boundary before, cut before each of them, from below and from above.
+     * Interrupts the memory-mapped stores since the previous boundary at each changed byte, for
+     * both ascending and descending store order.
      */
     private List<Family> cutStores() {
         List<int[]> cuts = new ArrayList<>();
@@ -172,7 +177,7 @@ final class CrashImages {
         return cut[0] + "@" + cut[1];
     }
 
-    /** The kernel copies a write page by page, and stops between two when the process is killed. */
+    /** The kernel copies a write page by page, so a kill can interrupt it at any page boundary. */
     private void cutWrite(List<Family> families) {
         Write write = snapshot.inFlight();
         if (write != null) {
@@ -184,7 +189,7 @@ final class CrashImages {
         }
     }
 
-    // ---- the power went
+    // ---- Power loss
 
     private List<Family> subsets() {
         int count = pending.size();
@@ -208,7 +213,7 @@ final class CrashImages {
         return families;
     }
 
-    /** Every subset of some operations, with some others. */
+    /** Returns every subset of {@code operations}, each combined with {@code others}. */
     private static Family subsetsOf(BitSet operations, BitSet others) {
         int[] indexes = operations.stream().toArray();
         String name = others.isEmpty() ? "subset" : "bytes";
@@ -234,7 +239,7 @@ final class CrashImages {
         return survived;
     }
 
-    /** All operations of one file, one page or one directory, alone or missing. */
+    /** Keeps or drops the operations on one file, page or directory as a group. */
     private List<Family> groups() {
         Map<Object, BitSet> groups = new LinkedHashMap<>();
         Map<Object, String> names = new HashMap<>();
@@ -281,7 +286,10 @@ final class CrashImages {
         };
     }
 
-    /** Each operation in part; the last write apart, so that others do not crowd it out. */
+    /**
+     * Tears each data operation at sector boundaries. The last write has its own family, so that
+     * the others cannot crowd it out.
+     */
     private List<Family> tears() {
         List<Tear> last = new ArrayList<>();
         List<Tear> others = new ArrayList<>();
@@ -313,7 +321,10 @@ final class CrashImages {
 
     private record Tear(Torn torn) {
 
-        /** With everything else, with everything before it, or with names and lengths only. */
+        /**
+         * Combines the tear with all other operations (0), all earlier ones (1), or only metadata
+         * (2).
+         */
         CrashState state(int context, CrashImages images) {
             BitSet others =
                     switch (context) {
@@ -333,7 +344,10 @@ final class CrashImages {
         }
     }
 
-    /** Returns where the units of a device divide an operation, its begin and end included. */
+    /**
+     * Returns the offsets within an operation at which a sector or page starts, plus its start and
+     * end.
+     */
     private static List<Long> borders(Bytes operation, int unit) {
         long count = operation.bytes().byteSize();
         List<Long> borders = new ArrayList<>(List.of(0L));
@@ -345,7 +359,8 @@ final class CrashImages {
     }
 
     /**
-     * Files are as long as they were made, but the bytes never arrived, or those of the last write.
+     * Returns states in which the file lengths survive but the data does not: either all of it or
+     * the last data operation is lost.
      */
     private List<Family> lengthsWithoutBytes() {
         BitSet allButLast = copy(all);

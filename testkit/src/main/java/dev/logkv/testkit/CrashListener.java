@@ -1,12 +1,12 @@
 package dev.logkv.testkit;
 
-/** Told at every instant at which the machine may stop. */
+/** A callback that the simulated file system invokes at every crash point. */
 @FunctionalInterface
 public interface CrashListener {
 
     /**
-     * Looks at what a crash could leave. Called with the lock of the file system held, on whatever
-     * thread made the call; the boundary's images are to be taken during the call.
+     * Inspects a crash point. Runs on the thread that made the file system call, with the file
+     * system's lock held. Any images must be taken before this method returns.
      */
     void atBoundary(Boundary boundary);
 }

@@ -4,13 +4,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What kind of system crashes, how many images of that are made, and which when there are more.
+ * Settings for generating crash images.
  *
- * @param seed decides which, the same for the same seed
- * @param imagesMax most images of one boundary, at least 3
- * @param reach what a force of a file makes durable there
- * @param seen images that were made already and are not made again; shared by a run with the images
- *     of images that it opens
+ * @param seed determines which images are sampled
+ * @param imagesMax the maximum number of images per boundary, at least 3
+ * @param reach the fsync semantics of the simulated operating system
+ * @param seen fingerprints of the images generated so far, which are not repeated; shared by all
+ *     file systems that use these options
  */
 public record CrashOptions(long seed, int imagesMax, ForceReach reach, Set<Long> seen) {
 
@@ -20,12 +20,12 @@ public record CrashOptions(long seed, int imagesMax, ForceReach reach, Set<Long>
         }
     }
 
-    /** Returns options of a new run on Linux. */
+    /** Returns options for a new run with Linux fsync semantics. */
     public static CrashOptions of(long seed, int imagesMax) {
         return of(seed, imagesMax, ForceReach.STORED);
     }
 
-    /** Returns options of a new run. */
+    /** Returns options for a new run. */
     public static CrashOptions of(long seed, int imagesMax, ForceReach reach) {
         return new CrashOptions(seed, imagesMax, reach, new HashSet<>());
     }

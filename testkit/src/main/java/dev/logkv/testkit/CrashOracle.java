@@ -13,18 +13,20 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what a store makes of what a crash left. It must open without an error, hold everything
- * that was promised, and be in the state after a whole number of writes. It must be writable from
- * there on, and what is written must be the only thing that is new, however it is opened again;
- * merging everything must change nothing. When it is closed, no file is left that it does not need.
- * Whoever only reads it sees the same, before it is recovered and after.
+ * Recovers a store after a crash and checks the result against its {@link History}.
+ *
+ * <p>The store must open without error and contain a prefix of the writes, with no partial batch,
+ * that includes every write guaranteed to survive. It must accept another write, and that must be
+ * the only change after a second crash or a clean restart. A full compaction must not change the
+ * contents, and closing must leave no obsolete file. A read-only store must see the same contents,
+ * both before and after recovery.
  */
 public final class CrashOracle {
 
-    /** Of so many images, less one, one is verified, too: what a crash leaves is no damage. */
+    /** Selects one image in 8 for verification, which must not report a crash as corruption. */
     private static final int VERIFIED_MASK = 7;
 
-    /** Of so many images, less one, one is opened to be read only, too. */
+    /** Selects one image in 16 to be opened read-only as well. */
     private static final int READ_MASK = 15;
 
     private final CrashWorkload workload;
@@ -34,9 +36,9 @@ public final class CrashOracle {
     }
 
     /**
-     * Recovers an image and returns the point of the history at which the store came up.
+     * Recovers from an image and returns the history point that the store recovered to.
      *
-     * @throws AssertionError if that is not one that it may come up at
+     * @throws AssertionError if the recovery is incorrect
      */
     public int check(CrashImage image, History history, long nowMillis) {
         CrashOptions options = workload.crashes(CrashRun.IMAGES_MIN);
@@ -46,12 +48,13 @@ public final class CrashOracle {
     }
 
     /**
-     * Recovers what a crash left on any ground, and returns the point of the history at which the
-     * store came up.
+     * Recovers from a crash on a simulated or real file system, and returns the history point that
+     * the store recovered to.
      *
-     * @param processDeath whether only the process died
-     * @param choice decides what else is looked at, because not all can be
-     * @throws AssertionError if the point is not one that it may come up at
+     * @param processDeath whether it was a process crash rather than a power loss
+     * @param choice random bits that select the optional checks, which are too slow to run every
+     *     time
+     * @throws AssertionError if the recovery is incorrect
      */
     public int check(
             Ground left, boolean processDeath, long choice, History history, long nowMillis) {
@@ -85,7 +88,7 @@ public final class CrashOracle {
         return point;
     }
 
-    /** Returns null if the creation of the store was broken off. */
+    /** Returns null if the crash interrupted the creation of the store. */
     private @Nullable SimulatedStore openReader(Ground left, long nowMillis) {
         try {
             return SimulatedStore.openReadOnly(
@@ -98,7 +101,7 @@ public final class CrashOracle {
         }
     }
 
-    /** Checks that who has opened the files before they were recovered still sees what there is. */
+    /** Checks that a reader opened before recovery sees the latest state after a refresh. */
     private static void checkReader(SimulatedStore reader, History history) {
         reader.db().refresh();
         int point = pointOf(reader.db(), history, reader.clock());
@@ -109,14 +112,14 @@ public final class CrashOracle {
         reader.db().close();
     }
 
-    /** Returns where a workload copies its store to. */
+    /** Returns the directory of a workload's checkpoint. */
     static Path copyOf(Path store) {
         return store.resolveSibling("copy");
     }
 
     /**
-     * Returns the point of the history that a copy is at, or 0 if there is none. It is a store only
-     * when it is whole.
+     * Returns the history point of the checkpoint, or 0 if there is none. An incomplete checkpoint
+     * has no manifest and counts as none.
      */
     private int pointOfCopy(Ground left, History history, long nowMillis) {
         Path copy = copyOf(left.path());
@@ -220,7 +223,7 @@ public final class CrashOracle {
         expect(ground, recovered, store.clock().millis(), "after it was closed and opened");
     }
 
-    /** Opens a store that must be at the last point of its history exactly. */
+    /** Opens a store and checks that it is at exactly the last point of its history. */
     private void expect(Ground ground, History history, long nowMillis, String when) {
         try {
             SimulatedStore store = open(ground, new VirtualClock(nowMillis));

@@ -9,21 +9,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does a workload once, and recovers from every crash image of every boundary on the way. The
- * recovery of some images is a workload in turn, with crash images of its own.
+ * Runs a workload once and checks recovery from the crash images at every boundary. For a sample of
+ * the images, the recovery itself is run as a nested workload with its own crash images.
  */
 public final class CrashRun {
 
     static final int IMAGES_MIN = 3;
 
     /**
-     * Images of one boundary of a recovery, and how much more rarely they are recovered in turn.
+     * Limits for nested crashes: the images per boundary of a recovery, and the factor by which
+     * deeper nesting is sampled less often.
      */
     private static final int NESTED_IMAGES_MAX = 12;
 
     private static final int NESTED_ONE_IN_FACTOR = 24;
 
-    /** If set, only the image with this name is checked, and those on the way to it. */
+    /** If set, only the image with this name and the images it is nested in are checked. */
     private static final @Nullable String ONLY = System.getProperty("logkv.crash.image");
 
     private final CrashWorkload workload;
@@ -44,24 +45,28 @@ public final class CrashRun {
     }
 
     /**
-     * What a run has looked at.
+     * The totals of a run.
      *
-     * @param images images that were recovered and checked, none twice with the same promises
-     * @param contents how many of them differ in their bytes
-     * @param nested how many of them are of crashes during a recovery
+     * @param images the images recovered and checked; identical bytes count again only if the
+     *     guarantees differ
+     * @param contents the number of those images with distinct bytes
+     * @param nested the number of those images that come from a crash during recovery
      */
     public record Counts(long images, long contents, long nested) {}
 
     /**
-     * Does a workload.
+     * Runs a workload.
      *
-     * @throws CrashFailure at the first image that the store does not come up from as it must
+     * @throws CrashFailure at the first image from which the store recovers incorrectly
      */
     public static Counts of(CrashWorkload workload, GroupSubmitter submitter) {
         return of(workload, submitter, 1);
     }
 
-    /** As above, but recovers from one image in so many, and from crashes of that recovery. */
+    /**
+     * Runs a workload, checking only one in {@code oneIn} top-level images, along with their nested
+     * images.
+     */
     public static Counts of(CrashWorkload workload, GroupSubmitter submitter, int oneIn) {
         CrashRun run = new CrashRun(workload, submitter, oneIn);
         try (SimulatedFileSystem fs =
@@ -127,7 +132,7 @@ public final class CrashRun {
         }
     }
 
-    /** Called deep inside the engine, which must not see what goes wrong here. */
+    /** Runs inside an engine call, so failures are recorded rather than thrown into the engine. */
     private void check(
             CrashImage image,
             Boundary boundary,

@@ -3,36 +3,41 @@ package dev.logkv.testkit;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** In words what a crash left; {@link Snapshot} makes an image of it. */
+/** A description of what survived a crash. {@link Snapshot} turns it into an image. */
 sealed interface CrashState {
 
-    /** Short, unique at its boundary, the same in every run of the same seed. */
+    /** Returns a short name that is unique within the boundary and stable for a given seed. */
     String name();
 
-    /** The page cache survived: everything that was done, but for a copy that was cut short. */
+    /**
+     * A process crash. The page cache survives, so only the rest of an interrupted write or store
+     * is lost.
+     */
     sealed interface Killed extends CrashState {}
 
     /** The process died between two operations. */
     record ProcessDeath(String name) implements Killed {}
 
     /**
-     * The process died while it stored into mappings.
+     * The process died while storing to memory-mapped files.
      *
-     * @param operation index of the page store that was cut
-     * @param at offset in the page at which it was cut
-     * @param ascending whether the stores below that came first, otherwise those above
+     * @param operation the index of the interrupted page store
+     * @param at the offset in the page at which it was interrupted
+     * @param ascending whether the bytes below that offset were stored first, rather than those
+     *     above it
      */
     record CutStore(String name, int operation, int at, boolean ascending) implements Killed {}
 
-    /** The process died in a write, of which the kernel had copied so many bytes. */
+    /** The process died during a write, after the kernel had copied {@code bytes} bytes. */
     record CutWrite(String name, long bytes) implements Killed {}
 
     /**
      * The machine lost power.
      *
-     * @param survived indexes of the pending operations that survived
-     * @param torn the one of them that survived only in part
-     * @param stale whether space that a file had grown by holds old bytes of other files, not zeros
+     * @param survived the indexes of the pending operations that survived
+     * @param torn the one that survived only in part, if any
+     * @param stale whether newly allocated file space contains old data of other files instead of
+     *     zeros
      */
     record PowerLoss(String name, BitSet survived, @Nullable Torn torn, boolean stale)
             implements CrashState {
@@ -43,12 +48,12 @@ sealed interface CrashState {
     }
 
     /**
-     * What survived of a torn operation.
+     * The surviving part of a torn operation.
      *
-     * @param operation its index
-     * @param from first of a range of its bytes, in bytes from the first
-     * @param to end of the range
-     * @param inside whether the bytes in the range survived, otherwise all the others
+     * @param operation the index of the operation
+     * @param from the start of a byte range, relative to the start of the operation
+     * @param to the exclusive end of the range
+     * @param inside whether the bytes inside the range survived, rather than those outside it
      */
     record Torn(int operation, long from, long to, boolean inside) {}
 }

@@ -5,17 +5,17 @@ import dev.logkv.engine.compaction.TreeShape;
 import java.util.List;
 
 /**
- * What is done to a store while it may crash at any moment, and how closely that is looked at.
+ * A sequence of actions for a crash test, with the store's options and the sampling limits.
  *
- * @param name names it in failures
- * @param reach what a force makes durable on the system that crashes
- * @param seed decides the order of background work, store ids, and which images are made
- * @param options of the store
- * @param shape of its tree of tables
- * @param actions one after the other
- * @param imagesMax most images of one boundary
- * @param nestedOneIn one image in so many has its recovery crash in turn; 1 for all
- * @param depth how often a recovery may crash in a row; 0 for never
+ * @param name the name used in failure messages
+ * @param reach the fsync semantics of the simulated operating system
+ * @param seed determines the order of background work, the store ids and the sampled images
+ * @param options the store's options
+ * @param shape the shape of the LSM tree
+ * @param actions the actions, in order
+ * @param imagesMax the maximum number of images per boundary
+ * @param nestedOneIn one in this many images is also crashed during its recovery; 1 for all
+ * @param depth the maximum number of consecutive crashes during recovery; 0 for none
  */
 public record CrashWorkload(
         String name,
@@ -33,13 +33,13 @@ public record CrashWorkload(
                 name, reach, seed, options, shape, fewer, imagesMax, nestedOneIn, depth);
     }
 
-    /** Returns the same on another kind of system. */
+    /** Returns this workload with other fsync semantics. */
     public CrashWorkload on(ForceReach other) {
         return new CrashWorkload(
                 name, other, seed, options, shape, actions, imagesMax, nestedOneIn, depth);
     }
 
-    /** Returns how its crashes are made. */
+    /** Returns crash options for this workload with the given limit of images per boundary. */
     public CrashOptions crashes(int imagesOfOne) {
         return CrashOptions.of(seed, imagesOfOne, reach);
     }

@@ -7,7 +7,10 @@ import dev.logkv.Options;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The workloads of the crash tests: each does one thing to a store, in small. */
+/**
+ * The crash test workloads. Each is short and exercises one feature. Those for the log are defined
+ * here, and those for tables in {@link TreeWorkloads}.
+ */
 public final class CrashWorkloads {
 
     private static final int KEYS = 7;
@@ -19,7 +22,8 @@ public final class CrashWorkloads {
     }
 
     /**
-     * Returns all workloads of a seed. Each runs on both kinds of systems in turn, seed by seed.
+     * Returns all workloads for a seed. Consecutive seeds alternate each workload's {@link
+     * ForceReach}.
      */
     public static List<CrashWorkload> all(long seed) {
         List<CrashWorkload> all = new ArrayList<>(ofTheLog(seed));
@@ -30,7 +34,7 @@ public final class CrashWorkloads {
         return all;
     }
 
-    /** Returns the workload of a seed that has a name. */
+    /** Returns the named workload for a seed. */
     public static CrashWorkload named(String name, long seed) {
         return all(seed).stream()
                 .filter(workload -> workload.name().equals(name))
@@ -72,8 +76,8 @@ public final class CrashWorkloads {
     }
 
     /**
-     * Records that begin in one page and end in the next, of which either can be lost alone. What
-     * then lies behind the end comes back, if ever, with a second loss.
+     * Writes records that span two pages, either of which can be lost alone. Data left beyond the
+     * recovered end of the log could reappear only after a second power loss.
      */
     private CrashWorkload putsOverPages() {
         for (int i = 0; i < 6; i++) {

@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
  */
 public final class DeleteHeavyOperations implements OperationStream {
 
-    /** The operations to run on one store; each makes dozens of calls. */
+    /** The number of operations to run per store. Each makes dozens of calls. */
     public static final int STREAM = 600;
 
     private static final int EPISODE_OPERATIONS = 60;
@@ -260,7 +260,7 @@ public final class DeleteHeavyOperations implements OperationStream {
             return new RangeShape(form, key, key, prefixBytes, reversed, limit);
         }
 
-        // What happens to the store as a whole.
+        // Store-wide events.
 
         private StoreOperation upkeep() {
             int dice = random.nextInt(110);

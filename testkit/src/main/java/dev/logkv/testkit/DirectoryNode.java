@@ -15,15 +15,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A directory, apart from who has it open: its entries and which of them are durable. */
+/**
+ * The state of a simulated directory, shared by all its handles: its current and durable entries,
+ * and its locks.
+ */
 public final class DirectoryNode {
 
     public Path path;
 
-    /** What a power loss leaves when nothing pending survives. */
+    /** The entries after a power loss in which no pending operation survives. */
     final SortedMap<String, Inode> durable = new TreeMap<>();
 
-    /** What everybody sees. */
+    /** The entries that running processes see. */
     final SortedMap<String, Inode> current = new TreeMap<>();
 
     final List<OfDirectory> pending = new ArrayList<>();
@@ -32,7 +35,7 @@ public final class DirectoryNode {
 
     final LocalLocks locks = new LocalLocks();
 
-    /** Who keeps files from being used again. */
+    /** The handles that hold the shared lock, which prevents files from being recycled. */
     final Set<SimulatedDirectory> readers = new HashSet<>();
 
     DirectoryNode(Path path) {
@@ -45,7 +48,7 @@ public final class DirectoryNode {
         pending.clear();
     }
 
-    /** Does one operation on a set of entries that may not have seen the operations before it. */
+    /** Applies an operation to a set of entries, which may be missing earlier operations. */
     static void apply(OfDirectory operation, Map<String, Inode> entries) {
         switch (operation) {
             case Create create -> entries.put(create.name(), create.inode());

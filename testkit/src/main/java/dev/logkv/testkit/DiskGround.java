@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A directory of a real file system as a ground for crashes. What a loss of power would leave
- * nobody knows there; a crash leaves what the page cache holds, as the death of a process does.
+ * A {@link Ground} on a real file system. It cannot simulate a power loss, so every crash is a
+ * process crash that preserves the page cache.
  */
 public final class DiskGround implements Ground {
 
@@ -28,13 +28,13 @@ public final class DiskGround implements Ground {
     private final FileSystem fs = new DiskFileSystem();
 
     /**
-     * @param root the directory that the one of the store is in; deleted with all that is in it
+     * @param root the parent of the store's directory; deleted recursively on close
      */
     public DiskGround(Path root) {
         this.root = root.toAbsolutePath();
     }
 
-    /** Returns the directory that it was made with. */
+    /** Returns the parent of the store's directory. */
     public Path root() {
         return root;
     }
@@ -60,9 +60,9 @@ public final class DiskGround implements Ground {
     }
 
     /**
-     * Copies the files of a store that may be open, as the death of its process would leave them.
-     * Without the lock: to close that, opened twice, would give it back. And without a file that
-     * gets its name meanwhile: such a one is not in use yet.
+     * Copies the files of a possibly open store, as a process crash would leave them. Skips the
+     * lock file, because closing a second descriptor would release the lock. Also skips files that
+     * are renamed during the copy, which are not in use yet.
      */
     public static void copy(Path store, Path copy) {
         try {
@@ -81,11 +81,11 @@ public final class DiskGround implements Ground {
         try {
             Files.copy(file, copy);
         } catch (NoSuchFileException e) {
-            // It has its name by now.
+            // A temporary file was renamed after the listing.
         }
     }
 
-    /** {@inheritDoc} Where the operating system does not tell, nothing is known to be open. */
+    /** {@inheritDoc} Checks nothing on systems without {@code /proc}. */
     @Override
     public void assertNothingLeaked() {
         if (!Files.exists(MAPPINGS)) {
@@ -97,7 +97,7 @@ public final class DiskGround implements Ground {
                 try {
                     open.add(Files.readSymbolicLink(file).toString());
                 } catch (NoSuchFileException e) {
-                    // It was closed just now, like that of the listing itself.
+                    // The descriptor was just closed, as the listing's own is.
                 }
             }
             open.addAll(Files.readAllLines(MAPPINGS));

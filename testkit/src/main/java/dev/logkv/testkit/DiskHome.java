@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The real disk and real threads, which flush and merge whenever they like; only the wall clock is
- * moved. A crash is a clean close here.
+ * A {@link StoreHome} with a real disk and real threads, so flushes and compactions run at
+ * arbitrary times. Only the wall clock is simulated. A crash is replaced by a clean close.
  */
 public final class DiskHome implements StoreHome {
 

@@ -8,21 +8,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls to a simulated file system fail. The rules are asked in the order they were made, and
- * each counts the calls that it matches, whether or not they fail.
+ * Injects failures into the calls of a simulated file system. Each rule counts every matching call,
+ * failed or not. If several rules fire, the oldest decides the kind of failure.
  *
- * <p>Safe for use by several threads.
+ * <p>Thread-safe.
  */
 public final class Faults {
 
-    /** What goes wrong. */
+    /** The kind of failure. */
     public enum Kind {
         /**
-         * The device fails. The call has no effect, but that a failed sync loses what it had to
-         * make durable.
+         * An I/O error. The call has no effect, except that a failed sync loses the data it should
+         * have made durable.
          */
         IO_ERROR("Input/output error"),
-        /** The device is full. A write or an allocation gets half-way. */
+        /** The disk is full. A write or an allocation completes only halfway. */
         NO_SPACE("No space left on device");
 
         private final String message;
@@ -68,11 +68,11 @@ public final class Faults {
     Faults() {}
 
     /**
-     * Makes one call fail: the n-th from now on that matches.
+     * Fails the n-th matching call from now.
      *
-     * @param operations the kinds of calls that count
-     * @param names regular expression for the whole name of the file; a directory's calls have "."
-     * @param nth 1 for the next one
+     * @param operations the kinds of call to match
+     * @param names a regular expression for the entire file name; calls on a directory use "."
+     * @param nth 1 for the next matching call
      */
     public synchronized void failOnce(
             Set<FileOperation> operations, String names, long nth, Kind kind) {
@@ -85,17 +85,17 @@ public final class Faults {
         rules.add(new Rule(operations, Pattern.compile(names), nth, true, kind));
     }
 
-    /** Lets everything succeed again. What was lost stays lost. */
+    /** Removes all rules. Data that was already lost is not restored. */
     public synchronized void clear() {
         rules.clear();
     }
 
-    /** Returns how many calls were made to fail. */
+    /** Returns the number of failures injected. */
     public synchronized long injected() {
         return injected;
     }
 
-    /** Counts a call, and returns how it fails, or null. */
+    /** Counts a call and returns the failure to inject, or null. */
     synchronized @Nullable Kind next(FileOperation operation, String name) {
         Kind kind = null;
         for (Rule rule : rules) {

@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-/** The kinds of calls to a file system: counted, and failed on demand. */
+/** The kinds of file system call, for counting and fault injection. */
 public enum FileOperation {
     CREATE,
     OPEN,
@@ -16,7 +16,7 @@ public enum FileOperation {
     MAP;
 
     /**
-     * Whether it changes what a crash can leave behind, so that a crash before it is of interest.
+     * Returns whether the call changes what a crash can leave, and so is preceded by a crash point.
      */
     boolean isMutating() {
         return switch (this) {

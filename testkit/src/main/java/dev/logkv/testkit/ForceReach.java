@@ -1,14 +1,17 @@
 package dev.logkv.testkit;
 
-/** What a force of a file makes durable that was not told of any part of a mapping. */
+/**
+ * The fsync semantics of an operating system: what syncing a file makes durable without a separate
+ * sync of its mappings.
+ */
 public enum ForceReach {
-    /** What was written by calls, and what was stored through mappings: Linux. */
+    /** Both write calls and memory-mapped stores, as on Linux. */
     STORED,
 
-    /** What was written by calls only: macOS, Windows, and whatever promises no more. */
+    /** Only write calls, as on macOS, Windows and any system without a stronger guarantee. */
     WRITTEN;
 
-    /** Returns one of them for each number, in turn. */
+    /** Returns the two values alternately for consecutive numbers. */
     static ForceReach inTurn(long number) {
         return (number & 1) == 0 ? STORED : WRITTEN;
     }

@@ -10,15 +10,18 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was done to the golden stores of every release: the same steps from the same seed each time.
- * With a store each is done to that and to the model, without one to the model alone.
+ * The seeded sequence of writes from which every release's golden stores are built. Each step is
+ * applied to the model, and also to a store if one is given.
  *
- * <p>Never change what a seed gives: the stores that were made with it are compared with it. This
- * keeps to the public interface of the first release, so that it can be run with any.
+ * <p>Never change the steps that a seed produces: archived stores are compared with them. Uses only
+ * the first release's public API, so that it runs against any release.
  */
 final class GoldenHistory {
 
-    /** Names in several scripts, one outside the basic plane, and one of the greatest length. */
+    /**
+     * Bucket names in several scripts, including a supplementary character and a name of maximum
+     * length.
+     */
     private static final List<String> BUCKETS =
             List.of(
                     "",
@@ -30,19 +33,22 @@ final class GoldenHistory {
                     "\uD83D\uDCC8",
                     "b".repeat(LogKV.BUCKET_NAME_BYTES_MAX));
 
-    /** Where one bucket is dropped for good and another one made again under its name. */
+    /** The step that drops one bucket permanently, and drops and recreates another. */
     private static final int DROPS = 700;
 
-    /** Where the longest key, the empty ones and a value of many segments are written. */
+    /**
+     * The step that writes the longest key, empty keys and values, and a value larger than a
+     * segment.
+     */
     private static final int LIMITS = 800;
 
-    /** Where one bucket is emptied. */
+    /** The step that clears one bucket. */
     private static final int WHOLE = 900;
 
-    /** Longer than anybody keeps a test. */
+    /** A time to live that does not expire in real time. */
     private static final Duration LONG_LIFE = Duration.ofDays(100 * 365);
 
-    /** Over when the store is packed. */
+    /** A time to live that has expired by the time the store is archived. */
     private static final Duration SHORT_LIFE = Duration.ofMillis(1);
 
     private static final int KEYS = 60;
@@ -58,7 +64,7 @@ final class GoldenHistory {
         this.random = new SplittableRandom(seed);
     }
 
-    /** Does the next steps. */
+    /** Runs the next {@code count} steps. */
     void run(int count, @Nullable LogKV store) {
         for (int i = 0; i < count; i++) {
             switch (steps++) {
@@ -174,12 +180,12 @@ final class GoldenHistory {
         return bytes("key-" + (100 + number));
     }
 
-    /** Below all others, so that no deletion of a range takes it. */
+    /** Sorts before the numbered keys, so that range deletions over them do not cover it. */
     private static byte[] longestKey() {
         return bytes("K".repeat(LogKV.KEY_BYTES_MAX));
     }
 
-    /** Returns a value that no other one equals unless it is too short, and that packs well. */
+    /** Returns a compressible value, which is unique unless it is very short. */
     private byte[] value(int length) {
         String one = "value " + values++ + ", ";
         return bytes(one.repeat(length / one.length() + 1).substring(0, length));

@@ -3,18 +3,20 @@ package dev.logkv.testkit;
 import dev.logkv.Compression;
 import dev.logkv.Options;
 
-/** The golden stores that there are of each release. Never change what one is made of. */
+/**
+ * The kinds of golden store archived for each release. Never change their seeds, steps or options.
+ */
 public enum GoldenKind {
-    /** Closed in order. Its log and its tables have everything that a store can have. */
+    /** Closed cleanly. Its log and tables use every feature of the format. */
     CLOSED(1, 1_500),
 
     /** Its process was killed, and the last record is torn. */
     KILLED(2, 1_490),
 
-    /** Made with the default options, and opened once. */
+    /** Written with the default options and never reopened. */
     DEFAULTS(3, 1_000),
 
-    /** Like the first, with compressed tables. */
+    /** Like {@link #CLOSED}, with compressed tables. */
     LZ4(4, 1_510);
 
     final long seed;
@@ -25,7 +27,7 @@ public enum GoldenKind {
         this.steps = steps;
     }
 
-    /** Returns the options that it is made and opened with. */
+    /** Returns the options for creating and opening this kind of store. */
     public Options options() {
         if (this == DEFAULTS) {
             return Options.defaults();

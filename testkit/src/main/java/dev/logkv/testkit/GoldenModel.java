@@ -11,16 +11,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a golden store has to hold, and the comparison with what it holds. */
+/** The expected contents of a golden store. */
 final class GoldenModel {
 
     /**
-     * @param ages whether it expires, long after the test
+     * @param ages whether the entry has a long time to live
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(byte[] value, boolean ages) {}
 
-    /** By name, in the order of its UTF-8 bytes; the default bucket is always there. */
+    /** Sorted by the UTF-8 bytes of the name. Always contains the default bucket. */
     private final NavigableMap<byte[], NavigableMap<byte[], Entry>> buckets =
             new TreeMap<>(Arrays::compareUnsigned);
 
@@ -56,7 +56,7 @@ final class GoldenModel {
         buckets.remove(bucket.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Takes away everything that expires some day. */
+    /** Removes every entry that has a time to live. */
     void age() {
         buckets.values().forEach(entries -> entries.values().removeIf(Entry::ages));
     }
@@ -80,7 +80,7 @@ final class GoldenModel {
             NavigableMap<byte[], Entry> entries = bucket(name);
             checkScan(bucket, entries, Range.all());
             checkScan(bucket, entries.descendingMap(), Range.all().reversed());
-            for (NavigableMap<byte[], Entry> any : buckets.values()) { // and what is not there
+            for (NavigableMap<byte[], Entry> any : buckets.values()) { // also checks absent keys
                 any.keySet().forEach(key -> checkGet(bucket, key, entries.get(key)));
             }
         }

@@ -21,13 +21,16 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** A store that a release has written, unpacked, beside what it has to hold. */
+/**
+ * A store written by an earlier release, unpacked for compatibility tests, with its expected
+ * contents.
+ */
 public final class GoldenStore {
 
     /** Tests run in the directory of their module. */
     private static final Path ARCHIVES = Path.of("..", "engine-tests/src/test/resources/golden");
 
-    /** All that ages is gone then. */
+    /** Long enough for every entry with a time to live to expire. */
     private static final Duration AN_AGE = Duration.ofDays(101 * 365);
 
     private final GoldenKind kind;
@@ -43,7 +46,7 @@ public final class GoldenStore {
         history.run(kind.steps, null);
     }
 
-    /** Returns the archives of a kind, one of each release. */
+    /** Returns the archives of one kind, one per release. */
     public static List<Path> archives(GoldenKind kind) throws IOException {
         String end = "-" + kind.name().toLowerCase(Locale.ROOT) + ".zip";
         try (Stream<Path> files = Files.list(ARCHIVES)) {
@@ -51,7 +54,7 @@ public final class GoldenStore {
         }
     }
 
-    /** Unpacks a store into a directory that is not there yet. */
+    /** Unpacks a store into a new directory. */
     public static GoldenStore unpack(GoldenKind kind, Path archive, Path directory)
             throws IOException {
         Files.createDirectory(directory);
@@ -66,7 +69,7 @@ public final class GoldenStore {
         }
     }
 
-    /** Opens it at the moment at which it was packed, or as much later as was asked for. */
+    /** Opens the store on a virtual clock that starts at the time it was archived. */
     public LogKV open() {
         Environment environment =
                 new Environment(
@@ -79,7 +82,7 @@ public final class GoldenStore {
     }
 
     /**
-     * Compares all that an open store holds.
+     * Compares the full contents of an open store with the model.
      *
      * @throws AssertionError at the first difference
      */
@@ -87,14 +90,14 @@ public final class GoldenStore {
         history.model.check(store);
     }
 
-    /** Lets so much time pass that everything is gone that expires at all. */
+    /** Advances the clock until every entry with a time to live has expired. */
     public void age() {
         clock.advance(AN_AGE.toMillis());
         history.model.age();
     }
 
     /**
-     * Reads it, writes to it, merges it and lets it age, and compares all that it holds each time.
+     * Reads, writes, compacts and ages the store, comparing it with the model after each step.
      *
      * @throws AssertionError at the first difference
      */
@@ -103,7 +106,7 @@ public final class GoldenStore {
         try (LogKV store = open()) {
             check(store);
             history.run(300, store);
-            clock.advance(1_000); // for what has a short life
+            clock.advance(1_000); // expires the short-lived entries
             check(store);
             store.compact();
             check(store);

@@ -16,22 +16,20 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Makes the golden stores of a release. Uses its public interface only, so it can be run with the
- * classes of any. How to: docs/testing.md.
+ * Creates the golden stores of a release. Uses only the public API, so that it runs against any
+ * release. See docs/testing.md.
  */
 final class GoldenStoreMaker {
 
-    /**
-     * Between two of them what is in memory is flushed, or all is merged, or the store reopened.
-     */
+    /** The number of steps between one flush, compaction or reopen and the next. */
     private static final int STEPS_OF_A_ROUND = 100;
 
     private GoldenStoreMaker() {}
 
     /**
-     * Packs a store of each kind, which a process of its own makes.
+     * Creates a store of each kind in a child process and archives it.
      *
-     * @param args the release's version, and where to put the archives
+     * @param args the release's version and the output directory
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         if (args[0].equals("make")) {
@@ -82,7 +80,7 @@ final class GoldenStoreMaker {
         store.close();
     }
 
-    /** Puts the beginning of a record after the last one, as a write that was cut off leaves it. */
+    /** Appends a partial record to the log, as an interrupted write would. */
     private static void tearLastRecord(Path directory, Stats.SegmentStats active)
             throws IOException {
         Path file = directory.resolve(active.file());
@@ -92,7 +90,10 @@ final class GoldenStoreMaker {
         }
     }
 
-    /** Says what the store has, for whoever makes it to see that nothing is missing. */
+    /**
+     * Prints the store's segments and levels, so that the maintainer can check that none are
+     * missing.
+     */
     private static void print(GoldenKind kind, Stats stats) {
         System.out.println(kind + ": sequence " + stats.sequence());
         stats.segments().forEach(segment -> System.out.println("  " + segment));
@@ -100,7 +101,7 @@ final class GoldenStoreMaker {
         stats.tree().valueSegments().forEach(values -> System.out.println("  " + values));
     }
 
-    /** The comment says when: what had a short life is over then. */
+    /** Records the time in the ZIP comment. All short-lived entries have expired by then. */
     private static void pack(Path directory, Path archive) throws IOException {
         try (OutputStream out = Files.newOutputStream(archive);
                 ZipOutputStream zip = new ZipOutputStream(out);

@@ -4,36 +4,36 @@ import dev.logkv.engine.fs.FileSystem;
 import java.nio.file.Path;
 
 /**
- * Where a store lives that crashes: on a simulated file system or on a real one. Workloads and
- * oracle are the same on all grounds, so that these can be held against each other.
+ * The location of a store in a crash test, on a simulated or a real file system. Both run the same
+ * workloads and oracle, so the simulation can be checked against the real thing.
  */
 public interface Ground extends AutoCloseable {
 
     FileSystem fileSystem();
 
-    /** Directory of the store. */
+    /** Returns the store's directory. */
     Path path();
 
-    /** The machine may stop here. */
+    /** Marks a crash point. */
     void boundary(String label);
 
     /**
-     * Crashes, and returns what that leaves, as a ground of its own. The store that is open here
-     * does not notice.
+     * Returns a separate ground with the files that a crash would leave now. The store that is open
+     * here is not affected.
      *
-     * @param powerLoss whether to leave the least that a loss of power does, if this ground knows
-     *     what that is; otherwise, and on all others, only the process dies
+     * @param powerLoss whether to keep only durable data, if this ground can simulate that;
+     *     otherwise the result is that of a process crash
      */
     Ground afterCrash(boolean powerLoss);
 
     /**
-     * Fails if a file or a mapping is open.
+     * Fails if a file or a mapping is still open.
      *
-     * @throws AssertionError naming all that are
+     * @throws AssertionError listing the leaks
      */
     void assertNothingLeaked();
 
-    /** Gives back its space. */
+    /** Frees the memory or disk space of the files. */
     @Override
     void close();
 }

@@ -5,12 +5,12 @@ import dev.logkv.LogKV;
 import java.util.function.Consumer;
 
 /**
- * Queues a durable write without waiting for it, as one of several threads that are in the group
- * commit at the same time.
+ * Queues a synced write without waiting for it, so that one thread can simulate the concurrent
+ * writers of a group commit.
  */
 @FunctionalInterface
 public interface GroupSubmitter {
 
-    /** Queues the write, and returns what tells of its end. */
+    /** Queues the write and returns a handle to its outcome. */
     QueuedWrite submit(LogKV db, Consumer<? super Batch> operations);
 }

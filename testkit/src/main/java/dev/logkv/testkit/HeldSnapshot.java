@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A snapshot that stays open while a store goes on, and what it has to show.
+ * A snapshot that stays open during a workload and is checked against the history.
  *
- * @param snapshot taken when the history was at the point
- * @param point of the history
- * @param buckets those that existed, the default one included
+ * @param snapshot the open snapshot
+ * @param point the history point at which it was taken
+ * @param buckets the buckets that existed then, including the default bucket
  */
 record HeldSnapshot(Snapshot snapshot, int point, List<Bucket> buckets) {
 
@@ -26,9 +26,9 @@ record HeldSnapshot(Snapshot snapshot, int point, List<Bucket> buckets) {
     }
 
     /**
-     * Reads everything, and closes the snapshot.
+     * Checks the snapshot's contents and closes it.
      *
-     * @throws AssertionError if it shows anything else than what was there when it was taken
+     * @throws AssertionError if they differ from the state at which it was taken
      */
     void release(History history, long nowMillis) {
         try (snapshot) {

@@ -8,16 +8,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was written to a store, in order, and how much of it was promised to survive what.
+ * The ordered writes of a crash workload, and which of them are acknowledged and durable.
  *
- * <p>Point {@code n} of a history is the state after its first {@code n} writes. A store may come
- * up at any point that is not before what it has acknowledged, and not after what was begun.
+ * <p><em>Point</em> {@code n} is the state after the first {@code n} writes. A store may recover to
+ * any point up to the last write begun. It must reach at least the last acknowledged write after a
+ * process crash, and the last durable write after a power loss.
  */
 public final class History {
 
     /**
-     * @param sequence the number of the last operation
-     * @param changes what led here, or null for a bucket that was created or dropped
+     * @param sequence the sequence number of the write's last operation
+     * @param changes the write, or null if a bucket was created or dropped
      */
     private record Point(StoreState state, long sequence, @Nullable List<Change> changes) {}
 
@@ -33,21 +34,21 @@ public final class History {
         this(HistoryListener.NONE);
     }
 
-    /** Starts the history of a new store, of which somebody else is told. */
+    /** Starts the history of a new store and reports its changes to a listener. */
     public History(HistoryListener listener) {
         this.listener = listener;
         points.add(new Point(StoreState.EMPTY, 0, null));
     }
 
-    /** Returns the history that a store has which came up at a point: all of it is promised. */
+    /** Returns the history of a store that recovered to a point, with every write durable. */
     public History upTo(int point) {
         return upTo(point, point);
     }
 
     /**
-     * Returns the history that a store is about to find which comes up at a point.
+     * Returns the history of a store that is about to recover to a point.
      *
-     * @param durablePoint what a loss of power must leave until then
+     * @param durablePoint the point that must survive a power loss until the recovery completes
      */
     public History upTo(int point, int durablePoint) {
         History recovered = new History();
@@ -59,21 +60,22 @@ public final class History {
         return recovered;
     }
 
-    /** A write begins: its point may be found after a crash from now on. Returns the point. */
+    /** Records the start of a write and returns its point, which a crash may leave from now on. */
     public int begin(List<Change> changes, long nowMillis) {
         changes.forEach(change -> keys.add(change.key()));
         listener.writing(changes);
         return begin(last().state().with(changes, nowMillis), changes.size(), changes);
     }
 
-    /** A bucket begins to be created, which takes two operations. */
+    /** Records the start of a bucket creation, which takes two sequence numbers. */
     public int beginCreate(String bucket) {
         listener.creating(bucket);
         return begin(last().state().withBucket(bucket), 2, null);
     }
 
     /**
-     * A bucket begins to be dropped, which takes two operations: its name goes, and its content.
+     * Records the start of a bucket drop, which takes two sequence numbers: for the name and the
+     * contents.
      */
     public int beginDrop(String bucket) {
         listener.dropping(bucket);
@@ -85,7 +87,7 @@ public final class History {
         return begun();
     }
 
-    /** The store has returned from the write that led to a point. */
+    /** Records that the write that leads to a point has returned. */
     public void acknowledge(int point, boolean isDurable) {
         acknowledged = Math.max(acknowledged, point);
         if (isDurable) {
@@ -94,23 +96,23 @@ public final class History {
         listener.promised(acknowledged, durable);
     }
 
-    /** Everything that was acknowledged is durable. */
+    /** Records that all acknowledged writes are durable. */
     void synced() {
         durable = acknowledged;
         listener.promised(acknowledged, durable);
     }
 
-    /** The store was copied as it is. */
+    /** Records a checkpoint of all acknowledged writes. */
     void copied() {
         copiedAt = acknowledged;
     }
 
-    /** Returns the point that the copy is at, or -1 if there need not be one. */
+    /** Returns the point of the checkpoint, or -1 if none was acknowledged. */
     int copiedAt() {
         return copiedAt;
     }
 
-    /** The last write was refused, and nothing of it was written. */
+    /** Removes the last write, which the store rejected without writing anything. */
     void takeBack() {
         if (acknowledged == begun()) {
             throw new IllegalStateException("point " + begun() + " was acknowledged");
@@ -119,8 +121,8 @@ public final class History {
     }
 
     /**
-     * The store was opened. That decides about writes that had failed, they are there or not, and
-     * makes durable what is there.
+     * Records that the store opened at a sequence number. This settles whether failed writes took
+     * effect, and makes all recovered writes durable.
      */
     void cameUpAt(long sequence) {
         int point = pointOf(sequence);
@@ -135,7 +137,7 @@ public final class History {
         listener.promised(acknowledged, durable);
     }
 
-    /** Forgets what was begun behind a point, acknowledged or not; it is written down again. */
+    /** Removes all writes after a point, acknowledged or not. The caller may record them again. */
     public void takeBackTo(int point) {
         listener.takenBackTo(point);
         points.subList(point + 1, points.size()).clear();
@@ -160,17 +162,20 @@ public final class History {
         return durable;
     }
 
-    /** Returns the point that has to survive at least. */
+    /** Returns the minimum point that must survive a crash. */
     int promised(boolean processDeath) {
         return processDeath ? acknowledged : durable;
     }
 
-    /** Returns a fingerprint of the promises. */
+    /** Returns a fingerprint of the guarantees that a recovery must meet. */
     public long obligations() {
         return Page.mix(Page.mix(Page.mix(acknowledged, durable), copiedAt), last().sequence());
     }
 
-    /** Returns the point with a sequence number, or -1 if that is in the middle of a batch. */
+    /**
+     * Returns the point that ends at a sequence number, or -1 if there is none, as in the middle of
+     * a batch.
+     */
     public int pointOf(long sequence) {
         for (int point = 0; point < points.size(); point++) {
             if (points.get(point).sequence() == sequence) {
@@ -184,7 +189,7 @@ public final class History {
         return points.get(point).sequence();
     }
 
-    /** Returns what can be read at a point. */
+    /** Returns the live entries at a point, by bucket. */
     public SortedMap<String, SortedMap<String, String>> readable(int point, long nowMillis) {
         return points.get(point).state().readableAt(nowMillis);
     }
@@ -199,16 +204,17 @@ public final class History {
     }
 
     /**
-     * Returns a write for a store that came up at a point: as long as the one that was lost, so
-     * that whatever is left of those behind it would fit again, but with other values.
+     * Returns the write to issue after recovery to a point. It has the length of the first lost
+     * write but different values, so that leftovers of later lost records would line up after it.
      */
     public List<Change> next(int point) {
         return again(point).stream().map(Change::inUpperCase).toList();
     }
 
     /**
-     * Returns the write that was lost, for somebody who tries again: what is left of it in one page
-     * fits to what is new of it in another.
+     * Returns the first lost write, as a retry would repeat it. A leftover page of the old record
+     * then matches the pages of the new one. Returns a fixed put if there is no such write to
+     * repeat.
      */
     List<Change> again(int point) {
         List<Change> lost = point < begun() ? points.get(point + 1).changes() : null;

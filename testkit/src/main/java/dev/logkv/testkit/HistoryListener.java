@@ -2,10 +2,10 @@ package dev.logkv.testkit;
 
 import java.util.List;
 
-/** Told of every change of a {@link History}, so that somebody else can keep it, too. */
+/** Receives every change to a {@link History}, so that a copy can be kept elsewhere. */
 public interface HistoryListener {
 
-    /** Told by histories that nobody else keeps. */
+    /** A listener that ignores all changes. */
     HistoryListener NONE =
             new HistoryListener() {
                 @Override
@@ -24,16 +24,16 @@ public interface HistoryListener {
                 public void promised(int acknowledged, int durable) {}
             };
 
-    /** A write begins; nothing of it is in the store. */
+    /** Called before any part of a write reaches the store. */
     void writing(List<Change> changes);
 
     void creating(String bucket);
 
     void dropping(String bucket);
 
-    /** What was begun behind a point is no part of the history. */
+    /** Called when the writes after a point are removed from the history. */
     void takenBackTo(int point);
 
-    /** The store has returned from all writes up to a point. */
+    /** Called with the latest acknowledged and durable points. */
     void promised(int acknowledged, int durable);
 }

@@ -15,18 +15,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file, apart from its names and from who has it open: what is durable of it, what everybody
- * sees, and what was done in between.
+ * The state of a simulated file, shared by all its names and handles: its durable content, its
+ * current content, and the pending operations between the two.
  *
- * <p>What everybody sees is one piece of native memory that calls and mappings share, so they are
- * coherent. It is taken when the file is first changed or mapped. Stores into a mapping are no
- * calls; they are found by comparing the memory with what it was, page by page, at every boundary.
+ * <p>The current content is one block of native memory, allocated when the file is first changed or
+ * mapped. Calls and mappings share it, so they are coherent. Memory-mapped stores cannot be
+ * intercepted; they are detected at each boundary by comparing every page with its previous
+ * content.
  *
- * <p>The lock of the file system guards it.
+ * <p>Guarded by the file system's lock.
  */
 final class Inode {
 
-    /** With more pending operations than this, older stores into the same page are forgotten. */
+    /** Above this many pending operations, only the newest store to each page is kept. */
     private static final int PENDING_MAX = 256;
 
     private record Mapping(MemorySegment.Scope scope, boolean writable) {}
@@ -34,10 +35,13 @@ final class Inode {
     private final SimulatedFileSystem fs;
     private final List<Mapping> mappings = new ArrayList<>();
 
-    /** What a power loss leaves when nothing pending survives. */
+    /** The content after a power loss in which no pending operation survives. */
     private Content durable;
 
-    /** What everybody saw at the last boundary; without tracking, what the file began with. */
+    /**
+     * The current content, without mapped stores since the last boundary. If durability is not
+     * tracked, the initial content.
+     */
     private Content observed;
 
     private List<OfFile> pending = new ArrayList<>();
@@ -56,7 +60,7 @@ final class Inode {
         this.size = content.size();
     }
 
-    /** Takes over what another process did to it and did not make durable. */
+    /** Takes over the unsynced changes of a crashed process. */
     void resume(Content seen, List<OfFile> notDurable, boolean hasName) {
         observed = seen;
         size = seen.size();
@@ -103,7 +107,7 @@ final class Inode {
         }
     }
 
-    /** Writes zeros to where there are others. */
+    /** Zeroes a range, unless it is already all zeros. */
     void zero(long from, long to) {
         if (from < to) {
             MemorySegment zeros = MemorySegment.ofArray(new byte[Math.toIntExact(to - from)]);
@@ -115,7 +119,7 @@ final class Inode {
         }
     }
 
-    /** Grows the file with zeros, if it is shorter. */
+    /** Extends the file with zeros if it is shorter than the given length. */
     void extend(long bytes) {
         if (bytes <= size) {
             return;
@@ -129,11 +133,11 @@ final class Inode {
     }
 
     /**
-     * Makes some of what was done durable.
+     * Makes pending operations durable.
      *
-     * @param calls whether all that was written by calls is part of it, and the length
-     * @param from begin of the mapping's part that is forced in any case, with all of its page
-     * @param to end of that part, all of its page included
+     * @param calls whether to sync all write calls and the file length
+     * @param from the start of a range that is synced in either case, rounded down to a page
+     * @param to the end of that range, rounded up to a page
      */
     void force(boolean calls, long from, long to) {
         observe();
@@ -157,7 +161,7 @@ final class Inode {
         pending = left;
     }
 
-    /** Returns what an operation did to a part of the file that begins and ends with a page. */
+    /** Returns the part of an operation that falls in a page-aligned range. */
     private List<Bytes> part(Bytes stored, long from, long to) {
         long begin = Math.max(from, stored.offset());
         long end = Math.min(to, stored.offset() + stored.bytes().byteSize());
@@ -176,7 +180,10 @@ final class Inode {
         };
     }
 
-    /** Returns a page that is still to come with what was written to it since: it is one page. */
+    /**
+     * Applies a newer write to a pending page store that it overlaps, since both share one cached
+     * page.
+     */
     private static OfFile under(OfFile older, OfFile newer) {
         if (!(older instanceof PageStore store) || !(newer instanceof Write write)) {
             return older;
@@ -197,7 +204,7 @@ final class Inode {
                 store.order(), store.inode(), store.page(), store.before(), Page.of(bytes));
     }
 
-    /** Returns where a part of a mapping begins in this file. */
+    /** Returns the file offset of a slice of a mapping. */
     long offsetOf(MemorySegment mapped) {
         long offset = memory == null ? -1 : mapped.address() - memory.address();
         if (offset < 0 || offset + mapped.byteSize() > size) {
@@ -207,9 +214,9 @@ final class Inode {
     }
 
     /**
-     * Fails to make anything durable, as the page cache does it: the pages count as clean from now
-     * on, so nothing will ever write them, and they can be read until they are evicted. The length
-     * is in the journal, and still to come.
+     * Simulates a failed fsync. The dirty pages are marked clean, so they are never written, but
+     * remain readable until evicted. Length changes are in the file system's journal and stay
+     * pending.
      */
     void failForce() {
         observe();
@@ -224,7 +231,7 @@ final class Inode {
         }
     }
 
-    /** Finds what was stored through mappings since the last time. */
+    /** Records the pages changed through mappings since the previous call as pending operations. */
     void observe() {
         if (!storable || memory == null || !fs.isTracking()) {
             return;
@@ -266,7 +273,7 @@ final class Inode {
         pending = new ArrayList<>(kept.reversed());
     }
 
-    /** Maps the file's memory itself. */
+    /** Returns a mapping that aliases the file's memory. */
     MemorySegment map(long bytes, boolean writable, Arena arena) {
         MemorySegment whole = touch(size);
         MemorySegment mapping = whole.asSlice(0, bytes);
@@ -278,18 +285,18 @@ final class Inode {
         return writable ? mapping : mapping.asReadOnly();
     }
 
-    /** Lets the mapping die with the arena, and the memory not before it. */
-    @SuppressWarnings("restricted") // the caller has asked whether it is enabled
+    /** Ties the mapping's lifetime to the arena, and keeps the memory alive at least as long. */
+    @SuppressWarnings("restricted") // the caller checked that native access is enabled
     private static MemorySegment bindTo(Arena arena, MemorySegment mapping, MemorySegment whole) {
         return mapping.reinterpret(arena, new KeptAlive(whole));
     }
 
-    /** Refers to memory as long as the arena refers to this. */
+    /** An arena cleanup action that keeps the memory reachable until the arena closes. */
     private record KeptAlive(MemorySegment memory) implements Consumer<MemorySegment> {
 
         @Override
         public void accept(MemorySegment mapping) {
-            // The arena is closed: it lets go of this.
+            // Nothing to do: the closed arena drops its reference to this object.
         }
     }
 
@@ -306,7 +313,10 @@ final class Inode {
         return linked || opened > 0 || isMapped();
     }
 
-    /** Gives the memory back, for good. */
+    /**
+     * Returns the memory to the pool unless it is still mapped. The file must not be used
+     * afterwards.
+     */
     void release() {
         observe();
         if (memory != null && !isMapped()) {
@@ -315,7 +325,7 @@ final class Inode {
         }
     }
 
-    /** Returns the memory, with room for a length. */
+    /** Returns the file's memory, allocating or growing it to at least the given size. */
     private MemorySegment touch(long bytes) {
         MemorySegment present = memory;
         if (present != null && present.byteSize() >= bytes) {

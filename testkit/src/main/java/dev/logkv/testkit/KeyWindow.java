@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /** Adjacent keys of one bucket, and the basic operations on them that delete-heavy streams use. */
 class KeyWindow {
 
-    /** How many {@linkplain RandomKeys#sorted sorted keys} there are in all. */
+    /** The total number of {@linkplain RandomKeys#sorted sorted keys}. */
     static final int KEYS = 600;
 
     static final int TTL_MILLIS_MAX = 4_000;

@@ -8,17 +8,16 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Native memory for the files of one simulation and of all its crash images. Memory that is given
- * back is handed out again: to allocate and free it for each of many thousand images would take
- * longer than to recover them.
+ * A pool of native memory for the files of one simulation and all its crash images. Allocating and
+ * freeing memory for each of thousands of images would take longer than recovering them.
  *
- * <p>What is not given back is freed when nothing refers to it. Safe for use by several threads.
+ * <p>Memory that is not returned is freed once it is unreachable. Thread-safe.
  */
 final class MemoryPool {
 
     private static final long BYTES_MIN = 4 * Page.BYTES;
 
-    /** Free memory by the binary logarithm of its size. */
+    /** Free lists, indexed by the base-2 logarithm of the block size. */
     private final List<Deque<MemorySegment>> free = new ArrayList<>();
 
     MemoryPool() {
@@ -27,7 +26,7 @@ final class MemoryPool {
         }
     }
 
-    /** Returns memory of at least some size, all zeros. */
+    /** Returns zero-filled memory of at least the given size. */
     MemorySegment take(long bytes) {
         int log = Long.SIZE - Long.numberOfLeadingZeros(Math.max(bytes, BYTES_MIN) - 1);
         MemorySegment memory;
@@ -39,7 +38,7 @@ final class MemoryPool {
                 : Arena.ofAuto().allocate(1L << log, Page.BYTES);
     }
 
-    /** Takes memory back. Nobody may use it any more. */
+    /** Returns memory to the pool. It must not be used afterwards. */
     synchronized void give(MemorySegment memory) {
         free.get(Long.numberOfTrailingZeros(memory.byteSize())).push(memory);
     }

@@ -13,10 +13,13 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only store beside the writer of a {@link ModelRun}, and one snapshot of it. */
+/** A read-only store that follows the writer of a {@link ModelRun}, with at most one snapshot. */
 final class ModelFollower {
 
-    /** A state that the follower shows: its buckets by slot, and how to scan them. */
+    /**
+     * A state visible to the follower: its sequence number, its buckets by slot, and a scan
+     * function.
+     */
     private record Shown(
             long sequence, Map<Integer, Handle> handles, BiFunction<Bucket, Range, Cursor> scan) {}
 

@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Options of a store under which random operations are run. They decide when what is flushed and
- * merged and in which pieces, and must not decide what a reader sees.
+ * A store configuration for model tests. Configurations differ in the timing and size of flushes
+ * and compactions, which must not affect what readers see.
  */
 public record ModelOptions(Options options, TreeShape shape) {
 
-    /** Hardly ever full in one stream: flushed when that is asked for. */
+    /** Rarely fills during one run, so flushes happen mostly on request. */
     private static final long LARGE_SEGMENT_BYTES = 1 << 20;
 
     private static final long MEMORY_BUDGET_MIN = 1 << 20;
 
     /**
-     * Returns the sets to compare.
+     * Returns the configurations to compare.
      *
-     * @param lz4 whether LZ4 can be used
+     * @param lz4 whether LZ4 is available
      */
     public static List<ModelOptions> sets(boolean lz4) {
         Durability buffered = Durability.BUFFERED;
@@ -44,7 +44,7 @@ public record ModelOptions(Options options, TreeShape shape) {
         return sets;
     }
 
-    /** Values are separated as early as can be. */
+    /** Uses the smallest value separation threshold. */
     private static ModelOptions of(long segmentBytes, Durability durability, TreeShape shape) {
         return of(segmentBytes, durability, shape, Options.VALUE_SEPARATION_BYTES_MIN);
     }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of a {@link ModelRun}: of the store as it is, and what {@link ModelViews} does. */
+/**
+ * Runs and checks the reads of a {@link ModelRun}. Delegates snapshots and long-lived cursors to
+ * {@link ModelViews}.
+ */
 final class ModelReads {
 
     private static final RangeShape ALL =
@@ -84,7 +87,7 @@ final class ModelReads {
         }
     }
 
-    /** Returns whether a bucket exists; if not, a read must say so. */
+    /** Returns whether a bucket exists. If it does not, checks that the read throws. */
     private boolean exists(Handle handle, Supplier<? extends @Nullable Object> read) {
         boolean exists = model.exists(handle.model());
         if (!exists) {
@@ -103,7 +106,7 @@ final class ModelReads {
         answers.record(names.hashCode());
     }
 
-    /** Reads everything. */
+    /** Checks the bucket names and scans every bucket. */
     void readAll() {
         checkNames();
         for (int slot = 0; slot < session.handles(); slot++) {

@@ -7,15 +7,14 @@ import dev.logkv.testkit.StoreOperation.Writing;
 import java.util.List;
 
 /**
- * Runs operations on a store and on a {@link ModelStore}, and fails at the first difference. What
- * the store answers is also folded into a number, so that runs under several options can be
- * compared with each other.
+ * Applies operations to both a store and a {@link ModelStore}, and fails at the first difference.
+ * It also hashes the store's results, so that runs with different options can be compared.
  *
- * <p>What a merge takes for expired is gone for good, and the clock must not go back behind that:
- * then the answer would depend on whether there was one. So no jump makes anything live again; only
- * {@link StoreOperation.ReadLater} does, during which no compaction runs.
+ * <p>Compaction drops expired entries permanently. If the clock moved back past an expiry, results
+ * would depend on whether a compaction had run, so clock jumps never revive an entry. Only {@link
+ * StoreOperation.ReadLater} does, and no compaction runs during it.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 public final class ModelRun {
 
@@ -42,10 +41,10 @@ public final class ModelRun {
     }
 
     /**
-     * Runs some operations of a stream on a new store, and closes both store and home.
+     * Runs selected operations of a stream on a new store, then closes the store and its home.
      *
-     * @param numbers which, in their order
-     * @return what the store answered, as a number
+     * @param numbers the indexes of the operations, in the order to run them
+     * @return a hash of the store's results
      * @throws AssertionError if the store differs from the model
      */
     public static long of(StoreHome home, OperationStream operations, Iterable<Integer> numbers) {
@@ -148,8 +147,8 @@ public final class ModelRun {
     }
 
     /**
-     * A third of the losses of power strikes a store that has just recovered from the death of its
-     * process, and has written nothing since: what it found must be durable.
+     * A third of the power losses directly follow recovery from a process crash, with no writes in
+     * between. This checks that recovery makes the recovered data durable.
      */
     private void losePower(Work work, int boundary, int choice) {
         if (choice % 3 == 0) {
@@ -169,7 +168,7 @@ public final class ModelRun {
         afterOpen();
     }
 
-    /** Handles, snapshots and cursors of the old store are worth nothing in the new one. */
+    /** Discards the old store's handles, snapshots and cursors, and checks the reopened store. */
     private void afterOpen() {
         views.forget();
         session.renewHandles();

@@ -6,12 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store and the model of it, side by side, and the handles to its buckets. What the parts of a
- * {@link ModelRun} share.
+ * The state shared by the parts of a {@link ModelRun}: the store, its model and the bucket handles.
  */
 final class ModelSession {
 
-    /** A handle as the user holds it, and the bucket of the model behind it. */
+    /** A bucket handle from the public API, and the id of that bucket in the model. */
     record Handle(Bucket bucket, int model) {}
 
     final StoreHome home;
@@ -24,7 +23,7 @@ final class ModelSession {
 
     private LogKV store;
 
-    /** Opens the store of a home. */
+    /** Opens the store in the given home. */
     ModelSession(StoreHome home, RandomKeys keys) {
         this.home = home;
         this.keys = keys;
@@ -54,12 +53,12 @@ final class ModelSession {
         return handles.length;
     }
 
-    /** Opens the store again. What was opened from the old one is worth nothing any more. */
+    /** Reopens the store. Handles from the previous instance become invalid. */
     void open() {
         store = home.open();
     }
 
-    /** Gets handles to all buckets that there are, in place of the old ones. */
+    /** Replaces the handles with new ones for the buckets that exist. */
     void renewHandles() {
         handles[0] = new Handle(store, ModelStore.DEFAULT);
         for (int slot = 1; slot < handles.length; slot++) {
@@ -69,7 +68,7 @@ final class ModelSession {
         }
     }
 
-    /** The wall clock, by which entries expire. */
+    /** Returns the wall-clock time, which determines expiry. */
     long now() {
         return home.clock().millis();
     }

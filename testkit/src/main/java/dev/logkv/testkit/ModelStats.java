@@ -7,7 +7,7 @@ import dev.logkv.Stats.TaskStats;
 import dev.logkv.Stats.TreeStats;
 import java.util.List;
 
-/** Checks the figures of the store of a {@link ModelRun}: what must hold of them always. */
+/** Checks the invariants of the store's metrics during a {@link ModelRun}. */
 final class ModelStats {
 
     private final ModelSession session;
@@ -55,14 +55,14 @@ final class ModelStats {
         }
     }
 
-    /** Checks what holds when everything was flushed, and nothing was written since. */
+    /** Checks the metrics after a flush with no later writes. */
     void checkFlushed() {
         Stats stats = session.store().stats();
         answers.checkEqual("operations in memory", 0L, stats.entries());
         answers.checkEqual("segments", 1, stats.segments().size());
     }
 
-    /** Checks what holds when everything was merged, and nothing was written since. */
+    /** Checks the metrics after a full compaction with no later writes. */
     void checkCompacted() {
         checkFlushed();
         List<LevelStats> levels = session.store().stats().tree().levels();

@@ -14,32 +14,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store should be: sorted maps with all versions of every key, in memory. It counts
- * operations as a store does, so the {@linkplain dev.logkv.Stats#sequence sequence number} of a
- * store says exactly which state of the model it has to equal, also after a crash that took the end
- * of its history.
+ * The reference model of a store: in-memory sorted maps with every version of every key. It assigns
+ * {@linkplain dev.logkv.Stats#sequence sequence numbers} as the store does, so a store's sequence
+ * number identifies the model state that it must match, even after a crash lost the latest writes.
  *
- * <p>Buckets have the ids that {@link #create} gives out; the default bucket is {@link #DEFAULT}.
- * For one thread.
+ * <p>Buckets are identified by the ids that {@link #create} returns; the default bucket is {@link
+ * #DEFAULT}. Not thread-safe.
  */
 public final class ModelStore {
 
     /** Id of the default bucket. */
     public static final int DEFAULT = 0;
 
-    /** When an entry expires that does not. */
+    /** The expiry time of an entry that never expires. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final long NOT_DROPPED = Long.MAX_VALUE;
 
-    /** A creation takes two sequence numbers: of the bucket, and of the next id to give out. */
+    /**
+     * Creating a bucket takes two sequence numbers: for its catalog entry and for the next bucket
+     * id.
+     */
     private static final int OPERATIONS_OF_CREATION = 2;
 
-    /** A drop takes two sequence numbers: of the bucket, and of all that is in it. */
+    /** Dropping a bucket takes two sequence numbers: for its catalog entry and for its contents. */
     private static final int OPERATIONS_OF_DROP = 2;
 
-    /** One entry that a scan shows. */
-    @SuppressWarnings("ArrayRecordComponent") // compared by those who check, byte by byte
+    /** An entry returned by a scan. */
+    @SuppressWarnings("ArrayRecordComponent") // callers compare the arrays by content
     public record Entry(byte[] key, byte[] value) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -72,7 +74,7 @@ public final class ModelStore {
         recordEnds.add(0L);
     }
 
-    /** Creates a bucket, which is one record, and returns its id. */
+    /** Creates a bucket as one record and returns its id. */
     public int create(String name) {
         if (find(name) != null) {
             throw new IllegalStateException("bucket '" + name + "' exists");
@@ -83,7 +85,7 @@ public final class ModelStore {
         return nextId++;
     }
 
-    /** Drops a bucket, which is one record; false if there is none. */
+    /** Drops a bucket as one record. Returns false if it does not exist. */
     public boolean drop(String name) {
         ModelBucket bucket = find(name);
         if (bucket == null) {
@@ -95,7 +97,7 @@ public final class ModelStore {
         return true;
     }
 
-    /** Returns whether a bucket exists, as readers at a sequence number see it. */
+    /** Returns whether a bucket had not yet been dropped at a sequence number. */
     public boolean existsAt(int bucket, long atSequence) {
         return of(bucket).droppedAt > atSequence;
     }
@@ -135,19 +137,19 @@ public final class ModelStore {
         return name.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Puts; {@link #endRecord} follows after the last operation of a batch. */
+    /** Adds a put. Call {@link #endRecord} after the last operation of a batch. */
     public void put(int bucket, byte[] key, byte[] value, long expiryMillis) {
         add(bucket, key, value, expiryMillis);
     }
 
-    /** Deletes; {@link #endRecord} follows after the last operation of a batch. */
+    /** Adds a delete. Call {@link #endRecord} after the last operation of a batch. */
     public void delete(int bucket, byte[] key) {
         add(bucket, key, null, NEVER);
     }
 
     /**
-     * Deletes the keys of a range, which is not empty; {@link #endRecord} follows after the last
-     * operation of a batch.
+     * Adds a deletion of a non-empty range. Call {@link #endRecord} after the last operation of a
+     * batch.
      */
     public void deleteRange(int bucket, Predicate<byte[]> inRange) {
         sequence++;
@@ -169,16 +171,17 @@ public final class ModelStore {
                 .add(new Version(sequence, value, expiryMillis));
     }
 
-    /** Ends a record: what was done since the last one is atomic. */
+    /** Ends a record, making the operations since the previous one an atomic batch. */
     public void endRecord() {
         recordEnds.add(sequence);
     }
 
     /**
-     * Ends a bulk load: its puts were the last changes, have one number, and are durable.
+     * Ends a bulk load: gives the most recent puts one shared sequence number and marks them
+     * durable.
      *
-     * @param loadedSequence that number, which is greater than all others
-     * @param puts how many there were
+     * @param loadedSequence the load's sequence number, which must exceed all others
+     * @param puts the number of puts in the load
      */
     public void endLoad(long loadedSequence, int puts) {
         long before = sequence - puts;
@@ -201,22 +204,25 @@ public final class ModelStore {
         durable();
     }
 
-    /** Notes that everything so far is durable. */
+    /** Marks all operations so far as durable. */
     public void durable() {
         durableSequence = sequence;
     }
 
-    /** Returns the number of the newest operation. */
+    /** Returns the sequence number of the newest operation. */
     public long sequence() {
         return sequence;
     }
 
-    /** Returns the number of the newest operation that no loss of power can take. */
+    /** Returns the sequence number of the newest durable operation. */
     public long durableSequence() {
         return durableSequence;
     }
 
-    /** Returns the value of a key at a sequence number, judged at a time, or null. */
+    /**
+     * Returns the value of a key at a sequence number, or null if it is absent or expired at {@code
+     * nowMillis}.
+     */
     public byte @Nullable [] get(int bucket, byte[] key, long atSequence, long nowMillis) {
         List<Version> versions = of(bucket).versions.get(key);
         Version version = versions == null ? null : newest(versions, atSequence);
@@ -224,10 +230,11 @@ public final class ModelStore {
     }
 
     /**
-     * Returns what a scan at a sequence number shows, judged at a time.
+     * Returns the result of a scan at a sequence number, without entries expired at {@code
+     * nowMillis}.
      *
-     * @param inRange which keys lie between the bounds
-     * @param limit entries at most
+     * @param inRange tests whether a key is within the bounds
+     * @param limit the maximum number of entries
      */
     public List<Entry> scan(
             int bucket,
@@ -263,7 +270,7 @@ public final class ModelStore {
         return null;
     }
 
-    /** Returns how many entries of all buckets are live at a time. */
+    /** Returns the number of live entries in all buckets at the given time. */
     public long count(long nowMillis) {
         return buckets.keySet().stream()
                 .filter(this::exists)
@@ -280,15 +287,15 @@ public final class ModelStore {
                 .sum();
     }
 
-    /** Returns how many entries a store needs to know its buckets. */
+    /** Returns the number of entries in the store's bucket catalog. */
     public long catalogEntries() {
-        boolean everCreated = buckets.size() > 1; // then the next id to give out is stored
+        boolean everCreated = buckets.size() > 1; // if so, the next bucket id is stored too
         return names().size() + (everCreated ? 1L : 0L);
     }
 
     /**
-     * Returns when the last of the versions expired that have expired by a time, or {@link
-     * Long#MIN_VALUE} if none has.
+     * Returns the latest expiry time of any version that is not after {@code nowMillis}, or {@link
+     * Long#MIN_VALUE} if there is none.
      */
     public long lastExpiry(long nowMillis) {
         return buckets.values().stream()
@@ -301,9 +308,9 @@ public final class ModelStore {
     }
 
     /**
-     * Forgets what is newer than a sequence number, as a loss of power may.
+     * Discards the operations after a sequence number, as a power loss may.
      *
-     * @throws AssertionError if that breaks a promise: something durable, or a part of a record
+     * @throws AssertionError if that would lose a durable operation or split a record
      */
     public void rollBackTo(long toSequence) {
         if (toSequence < durableSequence || toSequence > sequence) {

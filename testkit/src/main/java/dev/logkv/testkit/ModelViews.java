@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The snapshots and cursors of a {@link ModelRun}, which stay open while the store changes. */
 final class ModelViews {
 
-    /** How many snapshots can be open at once. */
+    /** The maximum number of open snapshots. */
     static final int SNAPSHOTS = 14;
 
     private record OpenSnapshot(Snapshot snapshot, long sequence) {}
@@ -111,7 +111,9 @@ final class ModelViews {
         }
     }
 
-    /** Returns whether a bucket existed when a snapshot was taken; if not, a read must say so. */
+    /**
+     * Returns whether a bucket exists for a snapshot. If it does not, checks that the read throws.
+     */
     private boolean exists(
             OpenSnapshot open, Handle handle, Supplier<? extends @Nullable Object> read) {
         boolean exists = model.existsAt(handle.model(), open.sequence);
@@ -181,12 +183,14 @@ final class ModelViews {
         }
     }
 
-    /** Returns how many snapshots are open. */
+    /** Returns the number of open snapshots. */
     int snapshots() {
         return (int) Arrays.stream(snapshots).filter(Objects::nonNull).count();
     }
 
-    /** The store was closed: nothing opened from it can be used, and closing it does no harm. */
+    /**
+     * Checks that the cursors and snapshots of a closed store reject use but can still be closed.
+     */
     void checkUnusable() {
         for (CheckedCursor cursor : cursors) {
             if (cursor != null) {
@@ -202,7 +206,7 @@ final class ModelViews {
         }
     }
 
-    /** Forgets what was opened from a store that is gone. */
+    /** Discards the snapshots and cursors of the previous store instance. */
     void forget() {
         Arrays.fill(snapshots, null);
         Arrays.fill(cursors, null);

@@ -19,7 +19,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The writes of a {@link ModelRun}: changes, batches, buckets. */
+/**
+ * Applies the writes of a {@link ModelRun} to the store and the model: single changes, batches,
+ * bulk loads and bucket operations.
+ */
 final class ModelWrites {
 
     private final ModelSession session;
@@ -238,13 +241,15 @@ final class ModelWrites {
         forget(key, value);
     }
 
-    /** What was passed in has been copied; whoever still uses it is found out. */
+    /**
+     * Overwrites the arguments of a write, to detect a store that retains them instead of copying.
+     */
     private static void forget(byte[] key, byte[] value) {
         Arrays.fill(key, (byte) 1);
         Arrays.fill(value, (byte) 1);
     }
 
-    /** Enters a record, which is none if there is nothing in it. */
+    /** Adds the changes to the model as one record. An empty batch produces no record. */
     private void changeModel(List<Change> changes, Safety safety) {
         if (operations(changes) > 0) {
             changes.stream().filter(change -> !isEmpty(change)).forEach(this::changeModel);

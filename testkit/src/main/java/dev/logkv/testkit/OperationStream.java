@@ -1,8 +1,8 @@
 package dev.logkv.testkit;
 
 /**
- * An endless stream of operations on a store. Operation n depends only on the seed and n, so a
- * failure is described by the seed and the numbers of the operations that cause it.
+ * An infinite stream of store operations. Operation n depends only on the seed and n, so the seed
+ * and a list of indexes reproduce a failure.
  */
 public interface OperationStream {
 
@@ -11,6 +11,6 @@ public interface OperationStream {
     /** Returns the keys that the operations refer to by index. */
     RandomKeys keys();
 
-    /** Returns the operation with a number. */
+    /** Returns the operation at an index. */
     StoreOperation at(int index);
 }

@@ -5,16 +5,19 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** One immutable page of a file's content, shared by every content that has it. */
+/** An immutable page of a file, shared between {@link Content} instances. */
 public final class Page {
 
-    /** The page of the memory and of the page cache: what a mapping writes back as a whole. */
+    /**
+     * The page size of virtual memory and the page cache, and so the unit of writeback for a
+     * mapping.
+     */
     static final int BYTES = 4096;
 
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** All zeros. Comes after what its hash is made with. */
+    /** The zero page. Must be declared after {@code LONGS}, which its hash needs. */
     static final Page ZERO = new Page(new byte[BYTES]);
 
     private final byte[] bytes;
@@ -25,17 +28,17 @@ public final class Page {
         this.hash = hash(bytes);
     }
 
-    /** Takes over an array of {@value #BYTES} bytes. */
+    /** Takes ownership of an array of {@value #BYTES} bytes. */
     static Page of(byte[] bytes) {
         return Arrays.equals(bytes, ZERO.bytes) ? ZERO : new Page(bytes);
     }
 
-    /** The bytes themselves, never to be changed. */
+    /** Returns the backing array, which must not be modified. */
     byte[] bytes() {
         return bytes;
     }
 
-    /** Equal for equal bytes, and in practice for no others. */
+    /** Returns a 64-bit hash of the bytes. Collisions are assumed not to occur. */
     long hash() {
         return hash;
     }

@@ -18,29 +18,29 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What the death of a process leaves to the next one: files as everybody saw them, of which not all
- * is durable. A loss of power can still take what is pending.
+ * The file system state that survives a process crash, including unsynced changes. A later power
+ * loss can still discard those.
  *
- * @param directories the entries
- * @param files the contents
- * @param pending what was done and is not durable, in order
+ * @param directories the entries of each directory
+ * @param files the contents of each file
+ * @param pending the operations that are not yet durable, in order
  */
 record PageCache(
         List<DirectoryEntries> directories,
         Map<Inode, FileContents> files,
         List<PendingOperation> pending) {
 
-    /** Entries of a directory, durable and as everybody sees them. */
+    /** The durable and the current entries of a directory. */
     record DirectoryEntries(
             Path path, SortedMap<String, Inode> durable, SortedMap<String, Inode> current) {}
 
-    /** Content of a file, durable and as everybody sees it. */
+    /** The durable and the current content of a file. */
     record FileContents(Content durable, Content observed) {}
 
-    /** A file of the file system that this is restored to, and what is pending of it. */
+    /** A file in the target file system, with its pending operations. */
     private record Copy(Inode inode, List<OfFile> pending) {}
 
-    /** Puts copies of all of it into an empty file system. */
+    /** Copies this state into an empty file system. */
     void restore(SimulatedFileSystem fs) {
         Map<Inode, Copy> copies = new HashMap<>();
         files.forEach(

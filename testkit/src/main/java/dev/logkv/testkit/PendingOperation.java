@@ -3,12 +3,12 @@ package dev.logkv.testkit;
 import java.lang.foreign.MemorySegment;
 
 /**
- * What was done to the file system and is not durable yet. A power loss lets any of it survive,
- * whatever the order it was done in.
+ * A file system change that is not yet durable. Any subset of the pending operations can survive a
+ * power loss, regardless of their order.
  */
 sealed interface PendingOperation {
 
-    /** Its place among all operations of the simulation. */
+    /** Returns its position among all operations of the simulation. */
     long order();
 
     /** An operation on a file. */
@@ -17,23 +17,23 @@ sealed interface PendingOperation {
         Inode inode();
     }
 
-    /** Bytes that a file was given. */
+    /** An operation that writes data to a file. */
     sealed interface Bytes extends OfFile {
 
-        /** Where they begin in the file. */
+        /** Returns the file offset of the data. */
         long offset();
 
-        /** The bytes, never to be changed. */
+        /** Returns the data, which must not be modified. */
         MemorySegment bytes();
     }
 
-    /** A file has become longer. Its new part reads as zeros until bytes arrive. */
+    /** An increase in file length. The new part reads as zeros until it is written. */
     record Extend(long order, Inode inode, long size) implements OfFile {}
 
-    /** A write by a call. The device writes each of its sectors as a whole. */
+    /** A write call. The disk writes each of its sectors atomically. */
     record Write(long order, Inode inode, long offset, MemorySegment bytes) implements Bytes {}
 
-    /** A page that was found changed through a mapping. The device writes it sector by sector. */
+    /** A page that was changed through a mapping. The disk writes it sector by sector. */
     record PageStore(long order, Inode inode, int page, Page before, Page after) implements Bytes {
 
         @Override
@@ -52,7 +52,7 @@ sealed interface PendingOperation {
 
         DirectoryNode directory();
 
-        /** The file that it gives a name to or takes one from. */
+        /** Returns the file that is linked or unlinked. */
         Inode inode();
     }
 

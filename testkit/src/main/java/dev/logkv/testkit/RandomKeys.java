@@ -9,13 +9,13 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * A fixed set of keys that are hard on order and hashing: few hot ones, common beginnings shorter
- * and longer than a machine word, keys of nothing but 0x00 and 0xff, the empty key, and some as
- * long as a key may be. The same seed gives the same keys.
+ * A seeded set of keys that stress ordering and hashing: a few hot keys, shared prefixes both
+ * shorter and longer than a machine word, keys of only 0x00 and 0xff, the empty key, and keys of
+ * maximum length.
  */
 public final class RandomKeys {
 
-    /** How many keys there are, unless they are {@linkplain #sorted sorted}. */
+    /** The number of keys, except in a {@linkplain #sorted sorted} set. */
     public static final int COUNT = 200;
 
     private static final int EMPTY = 0;
@@ -76,7 +76,9 @@ public final class RandomKeys {
         return prefixed(prefix, random);
     }
 
-    /** The longest keys, equal but for the last byte or the length. */
+    /**
+     * Returns a key of about the maximum length. These differ only in their last byte or length.
+     */
     private static byte[] longest(int index, SplittableRandom random) {
         byte[] key = new byte[LogKV.KEY_BYTES_MAX - index % 2];
         Arrays.fill(key, (byte) 'x');
@@ -99,12 +101,12 @@ public final class RandomKeys {
         int common = random.nextInt(4) == 0 ? random.nextInt(prefix.length) : prefix.length;
         byte[] key = Arrays.copyOf(prefix, common + random.nextInt(4));
         for (int i = common; i < key.length; i++) {
-            key[i] = (byte) random.nextInt(-2, 2); // around the change of sign
+            key[i] = (byte) random.nextInt(-2, 2); // where signed and unsigned order differ
         }
         return key;
     }
 
-    /** Draws the index of a key: a hot one often, one of the longest very rarely. */
+    /** Draws a key index, favoring the hot keys and rarely choosing the longest. */
     public static int draw(SplittableRandom random) {
         int dice = random.nextInt(1_000);
         if (dice < 350) {
@@ -119,12 +121,12 @@ public final class RandomKeys {
         return random.nextInt(EDGE_END, COUNT);
     }
 
-    /** Returns a key. Not to be changed. */
+    /** Returns a key, which must not be modified. */
     public byte[] at(int index) {
         return keys[index];
     }
 
-    /** Returns a key in words. */
+    /** Returns a description of a key for failure messages. */
     public String describe(int index) {
         byte[] key = keys[index];
         return key.length > 32

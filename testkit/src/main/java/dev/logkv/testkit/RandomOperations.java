@@ -14,8 +14,8 @@ import java.util.function.Function;
 public final class RandomOperations implements OperationStream {
 
     /**
-     * Buckets by slot; slot 0 is the default bucket. Two slots share a name: one may still hold a
-     * bucket that was dropped while the other has the next one of that name.
+     * Bucket names by slot; slot 0 is the default bucket. Two slots share a name, so that one can
+     * hold a dropped bucket's handle while the other holds its successor's.
      */
     static final List<String> BUCKETS =
             List.of("", "trades", "\u0000", "b\u00fccher\u2013\ud83d\udcda", "trades");
@@ -25,10 +25,10 @@ public final class RandomOperations implements OperationStream {
 
     private static final Safety[] SAFETIES = Safety.values();
 
-    /** About as many changes of files as a small merge makes. */
+    /** Roughly the number of mutating file system calls in a small compaction. */
     static final int BOUNDARIES = 40;
 
-    /** How many outcomes {@link #restart} chooses from. */
+    /** The number of outcomes that {@link #restart} chooses from. */
     static final int RESTARTS = 30;
 
     private final long seed;
@@ -36,8 +36,8 @@ public final class RandomOperations implements OperationStream {
     private final RandomKeys keys;
 
     /**
-     * @param powerLosses whether the machine may lose power. What that takes depends on the options
-     *     of the store, so that its output does too
+     * @param powerLosses whether to include power losses. The writes they lose depend on the
+     *     store's options, so the results then do too
      */
     public RandomOperations(long seed, boolean powerLosses) {
         this.seed = seed;
@@ -57,8 +57,8 @@ public final class RandomOperations implements OperationStream {
 
     @Override
     public StoreOperation at(int index) {
-        // The seed is mixed alone first: or the streams of neighbouring seeds had the same
-        // operations, in another order.
+        // Mix the seed on its own first. Otherwise adjacent seeds would produce the same operations
+        // in a different order.
         SplittableRandom random = new SplittableRandom(Page.mix(Page.mix(0, seed), index));
         int dice = random.nextInt(10_000);
         if (dice < 3_700) {
@@ -103,7 +103,7 @@ public final class RandomOperations implements OperationStream {
                 : new StoreOperation.Put(bucket, key, valueBytes, valueSeed, safety);
     }
 
-    /** Some batches hold little but range deletions, and the same range more than once. */
+    /** Some batches consist largely of range deletions, and may repeat a range. */
     private StoreOperation batch(SplittableRandom random) {
         int count = random.nextInt(8);
         List<Change> changes = new ArrayList<>();
@@ -119,7 +119,7 @@ public final class RandomOperations implements OperationStream {
         return new StoreOperation.Write(changes, safety(random));
     }
 
-    /** Half of them in the order in which keys are numbered, which is mostly theirs. */
+    /** Draws a bulk load. Half of them use ascending key indexes. */
     private StoreOperation load(SplittableRandom random) {
         int bucket = bucket(random);
         List<Change> puts = new ArrayList<>();
@@ -156,8 +156,8 @@ public final class RandomOperations implements OperationStream {
     }
 
     /**
-     * Empty to some segments long; the smallest segment has 4 KiB, and few values are that long. In
-     * one stream of three many are long enough to stay in the log.
+     * Draws a value size from zero to several segments; few exceed the minimum segment size of 4
+     * KiB. For one seed in three, many values are large enough to stay in the value log.
      */
     private int valueBytes(SplittableRandom random) {
         int dice = random.nextInt(40_000);
@@ -196,7 +196,9 @@ public final class RandomOperations implements OperationStream {
         return new StoreOperation.Scan(bucket, RangeShape.draw(random));
     }
 
-    /** Returns none to some keys, in any order, and some more than once. */
+    /**
+     * Returns a short, possibly empty list of key indexes, unordered and possibly with duplicates.
+     */
     private static List<Integer> keys(SplittableRandom random) {
         return several(random.nextInt(12), RandomKeys::draw, random);
     }
@@ -229,7 +231,7 @@ public final class RandomOperations implements OperationStream {
         return new StoreOperation.CloseCursor(cursor);
     }
 
-    // What happens to the store as a whole.
+    // Store-wide events.
 
     private StoreOperation upkeep(SplittableRandom random) {
         int dice = random.nextInt(600);
@@ -291,7 +293,10 @@ public final class RandomOperations implements OperationStream {
         return dice < 2 ? Work.NOTHING : dice == 2 ? Work.FLUSH : Work.COMPACT;
     }
 
-    /** Mostly about as far as times to live reach; rarely years, more than a record can express. */
+    /**
+     * Draws a clock jump, usually on the scale of the times to live. A few span years, more than a
+     * record can encode.
+     */
     private static long jump(SplittableRandom random) {
         long most = random.nextInt(100) == 0 ? 10L * 365 * 86_400_000 : 20_000;
         return random.nextLong(-most, most);

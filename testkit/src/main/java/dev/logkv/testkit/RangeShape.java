@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * A range in numbers: keys by their index in {@link RandomKeys}.
+ * A key range whose bounds are indexes into {@link RandomKeys}.
  *
- * @param form which bounds there are
- * @param low index of the key that is the lower bound, or whose beginning is the prefix
- * @param high index of the key that is the upper bound
- * @param prefixBytes length of the prefix, at most
- * @param limit entries at most, or {@link Long#MAX_VALUE}
- * @param paddingBytes zeros appended to the lower and upper bound
+ * @param form which bounds the range has
+ * @param low the index of the lower bound, or of the key that supplies the prefix
+ * @param high the index of the upper bound
+ * @param prefixBytes the maximum length of the prefix
+ * @param limit the maximum number of entries, or {@link Long#MAX_VALUE}
+ * @param paddingBytes the number of zero bytes appended to both bounds
  */
 record RangeShape(
         Form form,
@@ -47,8 +47,8 @@ record RangeShape(
     }
 
     /**
-     * Draws a range to delete, without a limit: mostly a narrow one, so that something is left, and
-     * often an empty one.
+     * Draws a range to delete, with no limit. Most are narrow, so that some keys survive, and many
+     * are empty.
      */
     static RangeShape drawToDelete(SplittableRandom random) {
         RangeShape any = draw(random).limitedTo(Long.MAX_VALUE);
@@ -66,7 +66,7 @@ record RangeShape(
         return new RangeShape(form, low, high, prefixBytes, reversed, limit, bytes);
     }
 
-    /** Whether no key can be in the range, found out without asking {@link Range}. */
+    /** Returns whether the range is empty, computed independently of {@link Range}. */
     boolean isEmpty(RandomKeys keys) {
         return switch (form) {
             case ALL, PREFIX, FROM -> false;
@@ -88,7 +88,7 @@ record RangeShape(
         return limit == Long.MAX_VALUE ? directed : directed.limit(limit);
     }
 
-    /** Whether a key is in the range, found out without asking {@link Range}. */
+    /** Returns whether the range contains a key, computed independently of {@link Range}. */
     boolean contains(byte[] key, RandomKeys keys) {
         return switch (form) {
             case ALL -> true;

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Makes a failing list shorter: leaves out pieces, half of the list at first and single items at
- * last, as long as it still fails. After delta debugging (Zeller, Hildebrandt 2002), without the
- * complements.
+ * Shrinks a failing list by removing chunks, from half the list down to single items, for as long
+ * as it still fails. A simplified form of delta debugging (Zeller and Hildebrandt, 2002).
  */
 public final class Shrinker {
 
@@ -15,13 +14,14 @@ public final class Shrinker {
     private int attempts;
 
     /**
-     * @param attemptsMax how often it is tried at most, so that a slow failure is told in time
+     * @param attemptsMax the maximum number of test runs, so that a slow failure is still reported
+     *     in time
      */
     public Shrinker(int attemptsMax) {
         this.attemptsMax = attemptsMax;
     }
 
-    /** Returns a list that fails still, and as short as was found. */
+    /** Returns the shortest failing list found. */
     public <T> List<T> shrink(List<T> items, Predicate<List<T>> fails) {
         List<T> shortest = List.copyOf(items);
         int piece = Math.max(1, shortest.size() / 2);
@@ -39,7 +39,7 @@ public final class Shrinker {
         return shortest;
     }
 
-    /** Goes from the end to the begin, and leaves out every piece that is not needed. */
+    /** Removes every chunk that the failure does not need, from last to first. */
     private <T> List<T> withoutOnePiece(List<T> items, int piece, Predicate<List<T>> fails) {
         List<T> kept = items;
         for (int to = items.size(); to > 0 && attempts < attemptsMax; to -= piece) {

@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
-/** Work on stores that nobody has open, mostly on a simulated file system. */
+/** Runs offline tools such as verify on closed stores, usually on a simulated file system. */
 public final class SimulatedAdmin {
 
     private SimulatedAdmin() {}
@@ -25,9 +25,9 @@ public final class SimulatedAdmin {
     }
 
     /**
-     * Verifies a store, if there is anything in its directory.
+     * Verifies a store, unless its directory has only temporary files.
      *
-     * @throws AssertionError if anything is damaged
+     * @throws AssertionError if verification finds corruption
      */
     public static void assertSound(FileSystem fs, Path path) {
         if (hasOnlyUnfinishedFiles(fs, path)) {
@@ -39,7 +39,10 @@ public final class SimulatedAdmin {
         }
     }
 
-    /** Returns whether there is no store yet. */
+    /**
+     * Returns whether the directory has only temporary files, which means that there is no store
+     * yet.
+     */
     public static boolean hasOnlyUnfinishedFiles(FileSystem fs, Path path) {
         try (Directory directory = fs.openDirectory(path)) {
             return directory.list().stream().allMatch(name -> name.endsWith(".tmp"));

@@ -16,10 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An open directory of the simulation. */
+/** An open handle to a directory of a {@link SimulatedFileSystem}. */
 final class SimulatedDirectory implements Directory {
 
-    /** Under which the calls of a directory itself are counted and failed. */
+    /** The name that fault rules match for calls on the directory itself. */
     private static final String SELF = ".";
 
     private final SimulatedFileSystem fs;
@@ -72,7 +72,7 @@ final class SimulatedDirectory implements Directory {
         }
     }
 
-    /** {@inheritDoc} What others have stored through mappings is not durable by it. */
+    /** {@inheritDoc} Its writes do not make memory-mapped stores durable. */
     @Override
     public SyncedOutput openSynced(String name) throws IOException {
         SimulatedFile file = (SimulatedFile) open(name);
@@ -170,7 +170,7 @@ final class SimulatedDirectory implements Directory {
             if (fault == null) {
                 node.sync();
             } else {
-                node.pending.clear(); // lost, and the next sync will not know
+                node.pending.clear(); // lost: a later sync does not retry them
             }
             SimulatedFileSystem.fail(SELF, fault);
         }
@@ -186,7 +186,10 @@ final class SimulatedDirectory implements Directory {
         return fs.deviceBytes();
     }
 
-    /** Everything is in memory here; what is asked for must be in the file. */
+    /**
+     * Only checks that the range is within the mapping and counts the call, since all data is in
+     * memory.
+     */
     @Override
     public boolean load(String name, MemorySegment mapping, long offset, long bytes) {
         mapping.asSlice(offset, bytes).get(ValueLayout.JAVA_BYTE, 0);

@@ -9,7 +9,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** An open file of the simulation. */
+/** An open handle to a file of a {@link SimulatedFileSystem}. */
 final class SimulatedFile implements StoreFile {
 
     private final SimulatedFileSystem fs;
@@ -64,7 +64,9 @@ final class SimulatedFile implements StoreFile {
         }
     }
 
-    /** Space counts from here on: zeros that are reserved take no more. */
+    /**
+     * Files are never sparse: space is charged when a file grows, not when its zeros are allocated.
+     */
     private void grow(long bytes, Faults.@Nullable Kind fault) throws IOException {
         long wanted = Math.max(0, bytes - inode.size());
         long fits = fs.fitting(wanted, fault);
@@ -123,7 +125,7 @@ final class SimulatedFile implements StoreFile {
         force(true, 0, fs.reach() == ForceReach.STORED ? Long.MAX_VALUE : 0);
     }
 
-    /** Makes durable what was written by calls, and nothing that was stored through mappings. */
+    /** Makes write calls durable, but not memory-mapped stores. */
     void forceCalls() throws IOException {
         force(true, 0, 0);
     }

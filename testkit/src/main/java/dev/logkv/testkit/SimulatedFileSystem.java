@@ -18,28 +18,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system in memory that knows what a crash can leave of it.
+ * An in-memory file system that tracks durability and generates the disk states that a crash could
+ * leave.
  *
- * <p>It keeps, for every file and every directory, what is durable, what everybody sees, and the
- * ordered list of what was done in between. {@link dev.logkv.engine.fs.StoreFile#force} makes one
- * file durable, {@link Directory#sync} the entries of one directory, and neither implies the other.
+ * <p>For each file and directory it keeps the durable state, the current state, and the ordered
+ * list of pending operations between the two. {@link dev.logkv.engine.fs.StoreFile#force} makes one
+ * file's content durable, and {@link Directory#sync} one directory's entries. Neither implies the
+ * other.
  *
- * <p>Every call that changes something is a <em>boundary</em>, just before it takes effect; the
- * driver of a test adds more with {@link #boundary}. At a boundary the {@link CrashListener} may
- * ask for {@linkplain Boundary#images crash images}: states in which a machine that stopped here
- * might come up again. Each can be opened as a file system of its own. For the oracle to be exact,
- * the driver calls {@code boundary} twice after each operation of the store: when it has returned
- * and is not yet counted as acknowledged, and again when it is.
+ * <p>A <em>boundary</em> (crash point) precedes every mutating call, and a test driver can add more
+ * with {@link #boundary}. At each one, the {@link CrashListener} may request {@linkplain
+ * Boundary#images crash images}, which can be opened as separate file systems. For the oracle to be
+ * exact, the driver marks two boundaries after each store operation: one before and one after
+ * recording it as acknowledged.
  *
- * <p>Calls can be made to fail ({@link #faults}), and the device has a {@linkplain #limit size}. A
- * failed sync loses what it had to make durable, and the next one succeeds: that is how file
- * systems behave.
+ * <p>Failures can be injected with {@link #faults}, and the disk has a {@linkplain #limit
+ * capacity}. As on real file systems, a failed sync loses the data it should have made durable, and
+ * the next sync succeeds.
  *
- * <p>Mappings are the file's memory itself. They die with their arena if native access is enabled
- * ({@code --enable-native-access}); otherwise only {@link #assertNothingLeaked} knows about arenas.
- * A file cannot grow beyond its memory while it is mapped.
+ * <p>Mappings alias the file's memory. With {@code --enable-native-access}, closing an arena
+ * invalidates its mappings; without it, only {@link #assertNothingLeaked} checks arenas. A mapped
+ * file cannot grow beyond the memory already allocated for it.
  *
- * <p>Safe for use by several threads: one lock, the object itself, guards everything.
+ * <p>Thread-safe: this object's monitor guards all state.
  */
 public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
 
@@ -57,12 +58,12 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     private long order;
     private long boundaries;
 
-    /** Of the first operation after the last boundary. */
+    /** The order of the first operation after the last boundary. */
     private long freshOrder;
 
     private @Nullable CrashListener listener;
 
-    /** What the blocks of a new file may have held before. */
+    /** The content of the last deleted file, used as stale data in newly allocated blocks. */
     private Content lastUnlinked = Content.EMPTY;
 
     SimulatedFileSystem(@Nullable CrashOptions options, MemoryPool pool) {
@@ -70,17 +71,19 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         this.pool = pool;
     }
 
-    /** Returns an empty file system that cannot crash, and for that is faster. */
+    /**
+     * Returns an empty file system that does not track durability. It is faster but cannot crash.
+     */
     public static SimulatedFileSystem inMemory() {
         return new SimulatedFileSystem(null, new MemoryPool());
     }
 
-    /** Returns an empty file system that keeps account of what is durable. */
+    /** Returns an empty file system that tracks durability and can produce crash images. */
     public static SimulatedFileSystem crashable(CrashOptions options) {
         return new SimulatedFileSystem(options, new MemoryPool());
     }
 
-    /** Returns another empty file system, which uses the memory that this one gives back. */
+    /** Returns a new, empty file system with the same options and memory pool. */
     public SimulatedFileSystem another() {
         return new SimulatedFileSystem(options, pool);
     }
@@ -92,8 +95,8 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     }
 
     /**
-     * Gives every file of a directory a second name in a new one, as {@code cp -al} does. At once
-     * and durable.
+     * Hard-links every file of a directory into a new one, like {@code cp -al}. Atomic and
+     * immediately durable.
      */
     public synchronized void linkAll(Path from, Path to) {
         DirectoryNode copy = node(to.normalize());
@@ -101,7 +104,7 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         copy.current.putAll(copy.durable);
     }
 
-    /** At once and durable: what a crash can leave of it is before or after. */
+    /** Renames a directory atomically. The rename is immediately durable. */
     @Override
     public synchronized void renameDirectory(Path from, Path to) throws IOException {
         call(FileOperation.RENAME, from.toString());
@@ -129,9 +132,9 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     }
 
     /**
-     * Says that one thread does everything from now on, the engine's work included. To close a
-     * mapping that others might use, the JVM has to reach each of its threads, and a crash test
-     * closes some ten for an image.
+     * Declares that one thread does all work from now on, including the engine's, so that mappings
+     * can use confined arenas. Closing a shared arena requires a handshake with every JVM thread,
+     * and a crash test closes about ten per image.
      */
     public synchronized void useOneThread() {
         oneThread = true;
@@ -142,8 +145,8 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     }
 
     /**
-     * Sets who is told of boundaries, or null for nobody, which is faster. It is called with the
-     * lock held and must not change anything.
+     * Sets the listener for boundaries, or null for none, which is faster. The listener runs with
+     * the lock held and must not modify the file system.
      */
     public synchronized void onBoundary(@Nullable CrashListener listener) {
         if (options == null) {
@@ -152,17 +155,17 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         this.listener = listener;
     }
 
-    /** Marks an instant at which the machine may stop, and returns it. */
+    /** Marks a crash point and returns it. */
     public synchronized Boundary boundary(String label) {
         return boundary(label, null);
     }
 
-    /** Returns the switchboard of faults. */
+    /** Returns the fault injector. */
     public Faults faults() {
         return faults;
     }
 
-    /** Says how much memory there is for the pages of files, in bytes; without end unless told. */
+    /** Sets the memory available to the page cache, in bytes. Unlimited by default. */
     public synchronized void memory(long bytes) {
         memoryBytes = bytes;
     }
@@ -175,27 +178,27 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         loads++;
     }
 
-    /** Returns how often somebody loaded a part of a file before he touched it. */
+    /** Returns the number of prefetch requests made through {@link Directory#load}. */
     public synchronized long loads() {
         return loads;
     }
 
-    /** Limits what all files together may take, in bytes. */
+    /** Sets the disk capacity, in bytes. */
     public synchronized void limit(long bytes) {
         bytesMax = bytes;
     }
 
-    /** Returns how many calls of a kind there were, failed ones included. */
+    /** Returns the number of calls of a kind, including failed ones. */
     public synchronized long count(FileOperation operation) {
         return counts.getOrDefault(operation, 0L);
     }
 
-    /** Returns how many boundaries there were. */
+    /** Returns the number of boundaries so far. */
     public synchronized long boundaries() {
         return boundaries;
     }
 
-    /** Fails if a file is open, a mapping's arena alive, or a directory locked. */
+    /** Fails if a file is open, a mapping's arena is alive, or a directory is locked. */
     public synchronized void assertNothingLeaked() {
         List<String> leaks = new ArrayList<>();
         for (Inode inode : inodes) {
@@ -228,8 +231,8 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     }
 
     /**
-     * Gives the memory of the files to the next image. Files and mappings must not be used any
-     * more; what is still mapped is left alone.
+     * Returns the files' memory to the pool, except for memory that is still mapped. Files and
+     * mappings must not be used afterwards.
      */
     @Override
     public synchronized void close() {
@@ -238,13 +241,13 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         directories.clear();
     }
 
-    // What the files and directories of this simulation need; all with the lock held.
+    // Used by the simulated files and directories, with the lock held.
 
     boolean isTracking() {
         return options != null;
     }
 
-    /** Returns what a force makes durable; without tracking that makes no difference. */
+    /** Returns the fsync semantics, which are irrelevant if durability is not tracked. */
     ForceReach reach() {
         return options == null ? ForceReach.STORED : options.reach();
     }
@@ -279,12 +282,15 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         directory.current.put(name, inode);
     }
 
-    /** What was done so far was done by another process. */
+    /**
+     * Attributes all operations so far to an earlier process, so that a process crash cannot
+     * interrupt them.
+     */
     void forgetFresh() {
         freshOrder = order;
     }
 
-    /** Returns how many names a file has in all directories. */
+    /** Returns the number of hard links to a file. */
     int links(Inode inode) {
         return (int)
                 directories.values().stream()
@@ -293,7 +299,7 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
                         .count();
     }
 
-    /** Returns a directory, a new one if there is none. */
+    /** Returns a directory, creating it if necessary. */
     DirectoryNode node(Path path) {
         return directories.computeIfAbsent(path, DirectoryNode::new);
     }
@@ -312,12 +318,12 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         }
     }
 
-    /** Counts a call that changes nothing when it fails, and fails it if it is to fail. */
+    /** Begins an all-or-nothing call, and throws if a fault is injected. */
     void call(FileOperation operation, String name) throws IOException {
         fail(name, begin(operation, name));
     }
 
-    /** Counts a call and returns how it is to fail, or null; the crash before it comes first. */
+    /** Counts a call, reports the boundary before it, and returns the fault to inject, or null. */
     Faults.@Nullable Kind begin(FileOperation operation, String name) {
         return begin(operation, name, null);
     }
@@ -336,7 +342,9 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         }
     }
 
-    /** Returns how much of an allocation there is room for. */
+    /**
+     * Returns how many bytes of an allocation succeed, given the free space and the injected fault.
+     */
     long fitting(long bytes, Faults.@Nullable Kind fault) {
         if (fault == Faults.Kind.IO_ERROR) {
             return 0;

@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import dev.logkv.engine.fs.FileSystem;
 import java.nio.file.Path;
 
-/** A simulated file system as a ground for crashes. */
+/** A {@link Ground} on a simulated file system. */
 public record SimulatedGround(SimulatedFileSystem fs) implements Ground {
 
     @Override

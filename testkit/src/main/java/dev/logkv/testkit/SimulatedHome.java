@@ -16,10 +16,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated machine: memory for a disk, one thread, a clock that is moved.
+ * A deterministic {@link StoreHome}: a simulated file system, a single thread and virtual time.
  *
- * <p>The wall clock is not the one by which tasks wait: how long they do depends on the options,
- * and what has expired must not.
+ * <p>The wall clock is separate from the scheduler's clock. How long tasks wait depends on the
+ * options, but which entries have expired must not.
  */
 public final class SimulatedHome implements StoreHome {
 
@@ -58,7 +58,7 @@ public final class SimulatedHome implements StoreHome {
         return clock;
     }
 
-    /** Every other set of options meets a machine on which no table fits into memory. */
+    /** Configurations with synced writes simulate a machine on which no table fits in memory. */
     @Override
     public LogKV open() {
         fs.memory(options.durability() == Durability.SYNC ? 0 : Long.MAX_VALUE);
@@ -110,7 +110,7 @@ public final class SimulatedHome implements StoreHome {
                         .orElseGet(reached::powerLoss);
     }
 
-    /** Returns the file system that the crash leaves. */
+    /** Crashes at a boundary of the work and returns the resulting file system. */
     private SimulatedFileSystem imageAt(
             int boundary, Runnable work, Function<Boundary, CrashImage> choose) {
         List<SimulatedFileSystem> taken = new ArrayList<>();
@@ -119,8 +119,8 @@ public final class SimulatedHome implements StoreHome {
     }
 
     /**
-     * Runs work, and does something once at one of its boundaries, or behind it if it has too few.
-     * Should that fail, the engine, in whose middle it happens, must not be the one to hear of it.
+     * Runs work and performs an action once, at the given boundary or at the end if there are
+     * fewer. The action runs inside an engine call, so its failure is thrown only after the work.
      */
     private void at(int boundary, Runnable work, Consumer<Boundary> action) {
         BoundaryAction once = new BoundaryAction(boundary, action);
@@ -146,7 +146,7 @@ public final class SimulatedHome implements StoreHome {
         private @Nullable Throwable failure;
 
         /**
-         * @param left how many boundaries come before
+         * @param left the number of boundaries to skip
          */
         BoundaryAction(int left, Consumer<Boundary> action) {
             this.left = left;
@@ -165,7 +165,7 @@ public final class SimulatedHome implements StoreHome {
         }
     }
 
-    /** Lets the old store go, which the crash has ended, and goes on with what that has left. */
+    /** Closes the crashed store and continues on the crash image. */
     private void continueOn(SimulatedFileSystem image, LogKV open) {
         open.close();
         close();

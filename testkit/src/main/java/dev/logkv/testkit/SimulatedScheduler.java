@@ -10,29 +10,30 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all workers on the calling thread, in an order that follows from a seed, with virtual time.
+ * A deterministic scheduler that runs all workers on the calling thread, in a seeded order and in
+ * virtual time.
  *
- * <p>A worker has a turn only while somebody pumps: the test by {@link #runOne}, {@link
- * #runUntilIdle} or {@link #advance}, or the engine by {@link #await}. Among the workers that are
- * ready each is as likely as the others. Time stands still while a worker is ready; {@code await}
- * moves it to the next due moment when none is, and the clock with it.
+ * <p>A <em>turn</em> is one call of a worker's step. Turns run only while the scheduler is pumped:
+ * by the test through {@link #runOne}, {@link #runUntilIdle} or {@link #advance}, or by the engine
+ * through {@link #await}. The next worker is chosen uniformly from those that are ready. Time does
+ * not advance while a worker is ready; when none is, {@code await} advances it, and the clock, to
+ * the next due time.
  *
- * <p>A turn may itself await, and other workers then have turns on top of it, but never the one
- * that waits. Hence two limits: a turn comes to its end only after those on top of it, and if these
- * wait for it, that is reported as a deadlock, in words that tell it from a real one; and a lock
- * that is held while awaiting keeps nobody out, since all are one thread.
+ * <p>A turn may itself await, in which case turns of other workers run nested on the same stack.
+ * This has two limits. First, a turn cannot finish before its nested turns do; if they wait for it,
+ * the deadlock is reported with a message that distinguishes it from a real one. Second, a lock
+ * held across an await excludes no other worker, because all run on one thread.
  *
- * <p>What goes wrong here is a fault of the test or of the engine: deadlock, livelock, a step that
- * throws. It is thrown as an {@link AssertionError}, and because engine code may catch that, again
- * by every later pump. Confined to the thread that made it. Cheap to make: one per recovery is
- * fine.
+ * <p>A deadlock, a livelock or a step that throws is a bug in the test or the engine, and raises an
+ * {@link AssertionError}. Because engine code may catch it, every later pump throws again. Confined
+ * to the thread that created it, and cheap enough to create for each recovery.
  */
 public final class SimulatedScheduler implements Scheduler {
 
-    /** Turns of one wait in which no time passes; a worker that never rests gets there. */
+    /** The maximum number of turns without time advancing, beyond which a livelock is reported. */
     private static final int TURNS_MAX = 1_000_000;
 
-    /** Virtual time of one wait: what takes longer than an hour never comes. */
+    /** The maximum virtual time of an untimed wait, beyond which it is reported as stuck. */
     private static final long AWAIT_MILLIS_MAX = 3_600_000;
 
     private final Thread owner = Thread.currentThread();
@@ -47,8 +48,8 @@ public final class SimulatedScheduler implements Scheduler {
     private @Nullable AssertionError failure;
 
     /**
-     * @param seed decides who runs next; printed with every failure
-     * @param clock moved on as time passes
+     * @param seed determines which worker runs next; printed with every failure
+     * @param clock advanced along with virtual time
      */
     public SimulatedScheduler(long seed, VirtualClock clock) {
         this.seed = seed;
@@ -57,8 +58,8 @@ public final class SimulatedScheduler implements Scheduler {
     }
 
     /**
-     * Chooses what a step does that throws, which no step may: fail the run at once, the default,
-     * or be run again after {@link Scheduler#AFTER_THROW_MILLIS}, as on threads.
+     * Sets whether a step that throws fails the run immediately (the default), or is retried after
+     * {@link Scheduler#AFTER_THROW_MILLIS} as it is on real threads.
      */
     public SimulatedScheduler failOnThrow(boolean fail) {
         failsOnThrow = fail;
@@ -96,7 +97,7 @@ public final class SimulatedScheduler implements Scheduler {
         try {
             action.run();
         } finally {
-            Thread.interrupted(); // what strikes the errand's thread stays there
+            Thread.interrupted(); // an interrupt of the action must not reach the caller
             restore(interrupted);
         }
         return millis -> true;
@@ -135,7 +136,7 @@ public final class SimulatedScheduler implements Scheduler {
         }
     }
 
-    /** {@inheritDoc} Here virtual time passes, in whole milliseconds, and others have turns. */
+    /** {@inheritDoc} Advances virtual time, rounded up to milliseconds, and runs other workers. */
     @Override
     public void pause(long nanos) {
         checkHealthy();
@@ -164,16 +165,16 @@ public final class SimulatedScheduler implements Scheduler {
         return true;
     }
 
-    /** Gives so many turns, or fewer if no worker is ready any more. No time passes. */
+    /**
+     * Runs up to the given number of turns, stopping early if no worker is ready. No time passes.
+     */
     public void giveTurns(int turns) {
         for (int i = 0; i < turns && runOne(); i++) {
-            // its turn was the work
+            // runOne does the work
         }
     }
 
-    /**
-     * Gives turns until no worker is ready. No time passes: those that wait for a delay go on so.
-     */
+    /** Runs turns until no worker is ready. No time passes, so delayed workers keep waiting. */
     public void runUntilIdle() {
         for (int turns = 1; runOne(); turns++) {
             checkTurns(turns);
@@ -181,9 +182,9 @@ public final class SimulatedScheduler implements Scheduler {
     }
 
     /**
-     * Lets time pass, and gives each worker its turns at the moments at which they are due.
+     * Advances virtual time, running each worker when it becomes due.
      *
-     * @param byMillis how much, in milliseconds, at least 0
+     * @param byMillis the time to advance in milliseconds, at least 0
      */
     public void advance(long byMillis) {
         if (byMillis < 0) {
@@ -199,10 +200,10 @@ public final class SimulatedScheduler implements Scheduler {
     }
 
     /**
-     * Gives turns until a future is done.
+     * Runs turns until a future completes.
      *
-     * @param end when to give up, or {@link #UNTIL_WOKEN}
-     * @return whether it is done
+     * @param end the deadline, or {@link #UNTIL_WOKEN} for none
+     * @return whether the future completed
      */
     private boolean pumpUntilDone(CompletableFuture<?> future, long end) {
         long begin = now;
@@ -270,7 +271,7 @@ public final class SimulatedScheduler implements Scheduler {
             worker.dueMillis = later(worker.step.run());
         } catch (Throwable t) {
             if (failure != null) {
-                throw t; // found in a wait on top of this turn, or kept from there by the step
+                throw t; // already reported by a nested wait
             }
             if (failsOnThrow) {
                 throw fail("a step of '" + worker.name + "' threw " + t, t);
@@ -279,12 +280,12 @@ public final class SimulatedScheduler implements Scheduler {
         } finally {
             worker.running = false;
             current = below;
-            Thread.interrupted(); // what strikes an engine thread stays there
+            Thread.interrupted(); // an interrupt of a worker must not reach the caller
             restore(interrupted);
         }
     }
 
-    /** Returns when the earliest delay of a worker that could run ends. */
+    /** Returns the earliest due time of any worker that is not in a turn. */
     private long nextDue() {
         long due = UNTIL_WOKEN;
         for (SimulatedWorker worker : workers) {
@@ -295,7 +296,7 @@ public final class SimulatedScheduler implements Scheduler {
         return due;
     }
 
-    /** A turn may itself let time pass, so the moment may be over. */
+    /** Never moves backwards: a turn may already have advanced time past the target. */
     private void moveTo(long millis) {
         if (millis > now) {
             clock.advance(millis - now);
@@ -348,7 +349,7 @@ public final class SimulatedScheduler implements Scheduler {
         boolean woken;
         boolean running;
 
-        /** What its turn waits for, if it does. */
+        /** The future that its current turn awaits, if any. */
         @Nullable CompletableFuture<?> awaited;
 
         SimulatedWorker(String name, Step step, long dueMillis) {

@@ -13,25 +13,24 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /**
- * A store that is open, mostly on a simulated file system, with the scheduler and the clock it runs
- * by, which are simulated in any case.
+ * An open store with a simulated scheduler and clock, usually on a simulated file system.
  *
  * @param db the store
- * @param scheduler runs its background work, on the thread that opened it
+ * @param scheduler runs its background work on the thread that opened it
  * @param clock its wall clock
  */
 public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualClock clock) {
 
-    /** Where the store is in every simulated file system. */
+    /** The store's path in every simulated file system. */
     public static final Path PATH = Path.of("/store");
 
-    /** Opens the store, and creates it when there is none. */
+    /** Opens the store, creating it if necessary. */
     public static SimulatedStore open(
             SimulatedFileSystem fs, Options options, long seed, VirtualClock clock) {
         return open(fs, options, TreeShape.of(options.tableBytes()), seed, clock);
     }
 
-    /** Opens the store, whose tree of tables has a shape of its own. */
+    /** Opens the store with a custom LSM tree shape. */
     public static SimulatedStore open(
             SimulatedFileSystem fs,
             Options options,
@@ -41,7 +40,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
         return open(fs, options, shape, seed, clock, Arena::allocate);
     }
 
-    /** Opens the store, with memory for its indexes from an allocator. */
+    /** Opens the store with a custom allocator for its index memory. */
     public static SimulatedStore open(
             SimulatedFileSystem fs,
             Options options,
@@ -52,7 +51,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
         return open(fs, PATH, options, shape, seed, clock, memory);
     }
 
-    /** Opens the store on any ground, in the order of work that follows from the seed. */
+    /** Opens the store on the given ground. The seed determines the order of background work. */
     static SimulatedStore open(
             Ground ground,
             Options options,
@@ -78,7 +77,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
                 StoreOpener.open(environment, path, options, shape), scheduler, clock);
     }
 
-    /** Opens a store to be read only, whoever has it open. */
+    /** Opens the store read-only, whether or not a writer has it open. */
     public static SimulatedStore openReadOnly(
             Ground ground, Options options, long seed, VirtualClock clock) {
         SimulatedScheduler scheduler = new SimulatedScheduler(seed, clock);
@@ -101,7 +100,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
                 fs, scheduler, clock, new SplittableRandom(seed), new OneThreadMemory(memory));
     }
 
-    /** Memory of an allocator, in arenas that one thread uses. */
+    /** Wraps an allocator so that it uses confined arenas. */
     private record OneThreadMemory(MemoryAllocator allocator) implements MemoryAllocator {
 
         @Override

@@ -38,8 +38,8 @@ final class SkipScenarios extends KeyWindow {
     }
 
     /**
-     * A scan skips a table's expired entries at once, returns a newer key among them, and then
-     * steps over newer tombstones. What it learns there also depends on the time.
+     * A scan skips a table's expired entries in one step, returns a newer key among them, and then
+     * steps over newer tombstones. The resulting skip hint also depends on the time.
      */
     private StoreOperation writeAmongSkippedTimers() {
         Reading scan = scanWindow();

@@ -28,7 +28,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A file system at one boundary: what is durable, what is pending, and the images they make. */
+/**
+ * The durable state and pending operations of a simulated file system at one boundary, from which
+ * crash images are built. Unrelated to {@link dev.logkv.Snapshot}.
+ */
 final class Snapshot {
 
     private final List<DirectoryEntries> directories = new ArrayList<>();
@@ -67,7 +70,7 @@ final class Snapshot {
         }
     }
 
-    /** Returns what a power loss may or may not take, in the order it was done. */
+    /** Returns the operations that a power loss may discard, in order. */
     List<PendingOperation> pending() {
         return pending;
     }
@@ -144,7 +147,7 @@ final class Snapshot {
         return file;
     }
 
-    /** Takes back the stores that came after the cut. */
+    /** Reverts the memory-mapped stores after the point of interruption. */
     private Content cutStore(Inode inode, Content observed, CutStore cut) {
         Content.Builder builder = new Content.Builder(observed);
         for (int i : freshStores()) {

@@ -3,46 +3,49 @@ package dev.logkv.testkit;
 import dev.logkv.Durability;
 import java.util.List;
 
-/** One step of a workload, as a value: it can be printed, and left out. */
+/**
+ * One step of a crash workload. Steps are values, so that a failing workload can be printed and
+ * shrunk.
+ */
 public sealed interface StoreAction {
 
-    /** One atomic write. Buckets that do not exist are created before. */
+    /** One atomic write. Missing buckets are created first. */
     record Write(List<Change> changes, Durability durability) implements StoreAction {}
 
-    /** Writes of several threads that wait for the device together, in the order of the queue. */
+    /** Synced writes of several threads in a group commit, in queue order. */
     record Group(List<List<Change>> writes) implements StoreAction {}
 
-    /** A bucket is created, if it does not exist. */
+    /** Creates a bucket if it does not exist. */
     record Create(String bucket) implements StoreAction {}
 
-    /** A bucket is dropped, if it exists. */
+    /** Drops a bucket if it exists. */
     record Drop(String bucket) implements StoreAction {}
 
-    /** A barrier by hand. */
+    /** Syncs the log explicitly. */
     record Sync() implements StoreAction {}
 
-    /** Everything that was written goes into tables. */
+    /** Flushes all memtables. */
     record Flush() implements StoreAction {}
 
-    /** Everything is merged. */
+    /** Runs a full compaction. */
     record Compact() implements StoreAction {}
 
-    /** A snapshot is taken, which stays open. */
+    /** Takes a snapshot and keeps it open. */
     record Hold() implements StoreAction {}
 
-    /** The store and all open snapshots are read in full, and compared with the history. */
+    /** Compares the full contents of the store and of all open snapshots with the history. */
     record Scan() implements StoreAction {}
 
-    /** The store is copied into the directory beside it. Once in a workload. */
+    /** Creates a checkpoint in a sibling directory. Allowed once per workload. */
     record Copy() implements StoreAction {}
 
-    /** All snapshots are read, which must show what they did from the start, and closed. */
+    /** Checks all open snapshots against the history and closes them. */
     record Release() implements StoreAction {}
 
-    /** The store is closed and opened again; snapshots are released before. */
+    /** Releases all snapshots, then closes and reopens the store. */
     record Reopen() implements StoreAction {}
 
-    /** Time passes, and the background work with it. */
+    /** Advances virtual time and runs the background work that becomes due. */
     record Pass(long millis) implements StoreAction {}
 
     /** Returns a write of one change. */

@@ -17,12 +17,12 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the actions of a workload on a store, and keeps the history of what was begun, acknowledged
- * and promised. Where the machine may stop it says so to the ground.
+ * Performs a workload's actions on a store, records in a {@link History} which writes are begun,
+ * acknowledged and durable, and marks crash points on the {@link Ground}.
  */
 public final class StoreDriver {
 
-    /** How many turns others have beside a durable write, at most and one more. */
+    /** The exclusive upper bound on the background turns run during a synced write. */
     private static final int TURNS_MAX = 5;
 
     private final Ground ground;
@@ -58,7 +58,7 @@ public final class StoreDriver {
     /**
      * Opens the store.
      *
-     * @throws AssertionError if something is missing that was acknowledged
+     * @throws AssertionError if an acknowledged write is missing
      */
     public void open() {
         store = SimulatedStore.open(ground, options, shape, seed, clock, memory);
@@ -66,15 +66,15 @@ public final class StoreDriver {
         boundary("opened");
     }
 
-    /** Returns the store, which is open. */
+    /** Returns the open store. */
     public LogKV db() {
         return requireNonNull(store, "not open").db();
     }
 
     /**
-     * Does one action.
+     * Performs one action.
      *
-     * @throws LogKVException what the store threw; the history knows what that means
+     * @throws LogKVException if the store throws it; the history already reflects the failure
      */
     public void perform(StoreAction action) {
         switch (action) {
@@ -108,7 +108,7 @@ public final class StoreDriver {
         }
     }
 
-    /** What is in tables is durable. */
+    /** Runs a flush or a compaction, which makes all acknowledged writes durable. */
     private void tidy(String label, Runnable call) {
         call.run();
         boundary(label);
@@ -202,8 +202,8 @@ public final class StoreDriver {
             throw failure;
         }
         if (durability == Durability.SYNC) {
-            // Others go on while a thread waits for the device. Only here they need somebody's
-            // turn.
+            // Background tasks run while a real writer waits for fsync. In the simulation they need
+            // explicit turns.
             requireNonNull(store).scheduler().giveTurns(point % TURNS_MAX);
         }
         boundary("returned");
@@ -212,8 +212,8 @@ public final class StoreDriver {
     }
 
     /**
-     * What a failure says about the last write that was begun. An error says nothing: the store has
-     * to be asked.
+     * Returns whether the write that just failed may have reached the log. After an {@code
+     * OutOfMemoryError}, only the store can tell.
      */
     private boolean mayBeWritten(Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
@@ -224,16 +224,19 @@ public final class StoreDriver {
                         || db().stats().sequence() >= history.sequence(history.begun()));
     }
 
-    /** Has the store find out what an error has left, which may be another error at first. */
+    /**
+     * Syncs so that the store settles the outcome of the failed write, retrying while memory runs
+     * out.
+     */
     private void askUntilAnswered() {
         while (true) {
             try {
                 db().sync();
                 return;
             } catch (LogKVException e) {
-                return; // the figures say why
+                return; // the store's metrics have the reason
             } catch (OutOfMemoryError e) {
-                // once more
+                // retry
             }
         }
     }
@@ -262,9 +265,9 @@ public final class StoreDriver {
     }
 
     /**
-     * Writes down again what became of a write of a group in which some failed. One that never
-     * reached the log is no part of the history, whatever became of those behind it. One that
-     * failed in the log may be there or not, and nothing is acknowledged behind it.
+     * Records the outcome of one write in a group in which some failed. A write that never reached
+     * the log is omitted from the history, regardless of later writes. One that failed in the log
+     * may or may not survive, and no later write may be acknowledged.
      */
     private void settle(List<Change> changes, QueuedWrite write) {
         boolean failed = write.acknowledged().isCompletedExceptionally();
@@ -303,7 +306,7 @@ public final class StoreDriver {
         }
     }
 
-    /** Closes the store, which makes everything durable, if it is not read-only. */
+    /** Closes the store. This makes all writes durable, unless the store has turned read-only. */
     public void close() {
         SimulatedStore open = store;
         if (open != null) {
@@ -319,7 +322,7 @@ public final class StoreDriver {
         }
     }
 
-    /** Reads everything that is in the store. */
+    /** Returns the full contents of the store, by bucket. */
     public SortedMap<String, SortedMap<String, String>> read() {
         return StoreReader.read(db(), history.keys());
     }

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The files of a store that is closed, compared with what its manifest lists. */
+/** Checks the files of a closed store against its manifest. */
 public final class StoreFiles {
 
     private StoreFiles() {}
@@ -26,8 +26,7 @@ public final class StoreFiles {
     }
 
     /**
-     * Fails if there is a file that the store does not need, or none that it does: the space of
-     * everything else has to be given back.
+     * Fails if an obsolete file remains, or if the first log segment or a value segment is missing.
      */
     static void assertAllNeeded(FileSystem fs, Path path) {
         try (Directory directory = fs.openDirectory(path);

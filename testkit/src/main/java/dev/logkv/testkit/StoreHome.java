@@ -3,53 +3,59 @@ package dev.logkv.testkit;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 
-/** The world in which a store lives while random operations are run against it. */
+/**
+ * The environment of a store in a model test: its file system, scheduler and clock, simulated or
+ * real.
+ */
 public interface StoreHome extends AutoCloseable {
 
     /** The options of the store. */
     Options options();
 
-    /** The wall clock that the store sees. Nothing moves it but {@link #advance} and its user. */
+    /** Returns the store's wall clock, which only {@link #advance} and the test move. */
     VirtualClock clock();
 
-    /** Opens the store. It is not open, or the home was {@linkplain #kill changed} since. */
+    /** Opens the store, which must be closed or have {@linkplain #kill crashed}. */
     LogKV open();
 
-    /** Opens the store read-only, beside its writer. */
+    /** Opens the store read-only alongside its writer. */
     LogKV openReadOnly();
 
-    /** Lets time pass. */
+    /** Advances time. */
     void advance(long millis);
 
-    /** Gives the background tasks some turns, if it is in the hands of this home. */
+    /** Runs some turns of the background tasks, if this home controls their scheduling. */
     void giveTurns(int turns);
 
     /**
-     * Runs work of the store, and reads in the middle of it.
+     * Runs store work, and performs reads in the middle of it.
      *
-     * @param boundary after how many changes of files, or at the end if there are fewer
-     * @param readings run once
+     * @param boundary the number of mutating file system calls before the reads; if there are
+     *     fewer, the reads run at the end
+     * @param readings the reads, run once
      */
     void runWith(Runnable work, int boundary, Runnable readings);
 
     /**
-     * Lets the process die that has the store open.
+     * Simulates a crash of the process that has the store open.
      *
-     * @param work what it is doing
-     * @param boundary after how many changes of files it dies, or at the end if there are fewer
+     * @param work the work in progress
+     * @param boundary the number of mutating file system calls before the crash; if there are
+     *     fewer, it happens at the end
      */
     void kill(LogKV open, Runnable work, int boundary);
 
     /**
-     * Lets the machine lose power while the store is open.
+     * Simulates a power loss while the store is open.
      *
-     * @param work what it is doing
-     * @param boundary after how many changes of files it dies, or at the end if there are fewer
-     * @param choice which of the states that this may leave
+     * @param work the work in progress
+     * @param boundary the number of mutating file system calls before the crash; if there are
+     *     fewer, it happens at the end
+     * @param choice selects one of the possible crash images
      */
     void losePower(LogKV open, Runnable work, int boundary, int choice);
 
-    /** Fails if the store, which is closed, left something open. */
+    /** Fails if the closed store leaked a resource. */
     @Override
     void close();
 }

@@ -4,22 +4,21 @@ import dev.logkv.Durability;
 import java.util.List;
 
 /**
- * One call of the public API, or something that happens to a store, in numbers: buckets, snapshots
- * and cursors by slot, keys by their index in {@link RandomKeys}, values by length and seed. So an
- * operation means something whatever came before it, and any of them may be left out when a failure
- * is shrunk.
+ * One step of a model test: a public API call or an external event. Buckets, snapshots and cursors
+ * are identified by slot, keys by their index in {@link RandomKeys}, and values by length and seed.
+ * An operation is therefore valid whatever precedes it, and shrinking may remove any of them.
  */
 sealed interface StoreOperation {
 
     /** Several operations in a row. */
     record Steps(List<? extends StoreOperation> steps) implements StoreOperation {}
 
-    // What changes the content.
+    // Writes.
 
-    /** What changes the content or the buckets. */
+    /** An operation that changes entries or buckets. */
     sealed interface Writing extends StoreOperation {}
 
-    /** What may be written alone or in a batch. */
+    /** A change that can be written alone or in a batch. */
     sealed interface Change extends Writing {
         int bucket();
 
@@ -35,7 +34,7 @@ sealed interface StoreOperation {
 
     record Delete(int bucket, int key, Safety safety) implements Change {}
 
-    /** Refused as a whole if the range has a limit. */
+    /** A range deletion. The store must reject it if the range has a limit. */
     record DeleteRange(int bucket, RangeShape range, Safety safety) implements Change {}
 
     record Write(List<Change> changes, Safety safety) implements Writing {}
@@ -50,9 +49,11 @@ sealed interface StoreOperation {
 
     record DropBucket(int bucket) implements Writing {}
 
-    // What reads.
+    // Reads.
 
-    /** What changes nothing in the store: it may come in the middle of a flush or a merge. */
+    /**
+     * An operation that does not modify the store, and so can run during a flush or a compaction.
+     */
     sealed interface Reading extends StoreOperation {}
 
     record Get(int bucket, int key) implements Reading {}
@@ -72,7 +73,7 @@ sealed interface StoreOperation {
      */
     record ReadLater(long millis, List<Reading> readings) implements Reading {}
 
-    /** What is done with the snapshots and cursors that stay open. */
+    /** An operation on a long-lived snapshot or cursor. */
     sealed interface Viewing extends Reading {}
 
     record TakeSnapshot(int snapshot) implements Viewing {}
@@ -90,7 +91,7 @@ sealed interface StoreOperation {
     /**
      * Opens a cursor and leaves it open.
      *
-     * @param snapshot the one to open it from, or -1 for the store as it is
+     * @param snapshot the slot of the snapshot to scan, or -1 for the latest state
      */
     record OpenCursor(int cursor, int snapshot, int bucket, RangeShape range) implements Viewing {}
 
@@ -98,7 +99,7 @@ sealed interface StoreOperation {
 
     record CloseCursor(int cursor) implements Viewing {}
 
-    /** What a read-only store does beside the writer. */
+    /** An operation of the read-only follower. */
     sealed interface Following extends StoreOperation {}
 
     /** Opens or refreshes the follower, and may replace its snapshot. */
@@ -106,21 +107,21 @@ sealed interface StoreOperation {
 
     record FollowerScan(boolean ofSnapshot, int bucket, RangeShape range) implements Following {}
 
-    // What happens to the store as a whole.
+    // Store-wide events.
 
     record Sync() implements StoreOperation {}
 
-    /** A flush or a compaction, with nothing beside it. */
+    /** A flush or a compaction with no concurrent reads. */
     record Run(Work work) implements StoreOperation {}
 
     /**
-     * A flush or a compaction, and what somebody else reads in the middle of it.
+     * A flush or a compaction with reads in the middle of it.
      *
-     * @param boundary after how many changes of files
+     * @param boundary the number of mutating file system calls before the reads
      */
     record RunWith(Work work, int boundary, List<Reading> readings) implements StoreOperation {}
 
-    /** The background tasks have some turns; they may well leave their work half done. */
+    /** Runs some turns of the background tasks, which may leave their work unfinished. */
     record GiveTurns(int turns) implements StoreOperation {}
 
     record ReadStats() implements StoreOperation {}
@@ -134,32 +135,34 @@ sealed interface StoreOperation {
     record Reopen() implements StoreOperation {}
 
     /**
-     * The process dies, and the store is opened again.
+     * A process crash, after which the store is reopened.
      *
-     * @param work what it was doing
-     * @param boundary after how many changes of files it dies, or when the work is done
+     * @param work the work in progress
+     * @param boundary the number of mutating file system calls before the crash; if there are
+     *     fewer, it happens at the end
      */
     record Kill(Work work, int boundary) implements StoreOperation {}
 
     /**
-     * The machine loses power, and the store is opened again.
+     * A power loss, after which the store is reopened.
      *
-     * @param work what it was doing
-     * @param boundary after how many changes of files it dies, or when the work is done
-     * @param choice which of the states that this may leave
+     * @param work the work in progress
+     * @param boundary the number of mutating file system calls before the crash; if there are
+     *     fewer, it happens at the end
+     * @param choice selects one of the possible crash images
      */
     record PowerLoss(Work work, int boundary, int choice) implements StoreOperation {}
 
-    /** What a store can be told to do with its tables. */
+    /** The maintenance call that an operation runs. */
     enum Work {
         NOTHING,
         FLUSH,
         COMPACT
     }
 
-    /** What a write says about its durability. */
+    /** The durability that a write requests. */
     enum Safety {
-        /** Nothing: the option of the store decides. */
+        /** Uses the store's default durability. */
         DEFAULT,
         BUFFERED,
         SYNC;

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads everything that is in a store, in every way there is, and lets them confirm each other. */
+/**
+ * Reads the full contents of a store by forward scan, reverse scan, {@code get} and {@code getAll},
+ * and checks that they agree.
+ */
 public final class StoreReader {
 
     private static final String ABSENT = "(absent)";
@@ -34,10 +37,10 @@ public final class StoreReader {
     }
 
     /**
-     * Returns the content by bucket; the default one has the empty name.
+     * Returns the contents by bucket. The default bucket has the empty name.
      *
-     * @param keys are also looked for where no scan shows them
-     * @throws AssertionError if two ways to read disagree
+     * @param keys additional keys to look up, even if no scan returns them
+     * @throws AssertionError if two read paths disagree
      */
     public static SortedMap<String, SortedMap<String, String>> read(LogKV db, Set<String> keys) {
         SortedMap<String, SortedMap<String, String>> content = new TreeMap<>();

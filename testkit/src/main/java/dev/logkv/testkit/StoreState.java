@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a store should hold at one point of its history. Immutable; each change makes a new one. */
+/** The expected contents of a store at one point of its {@link History}. Immutable. */
 final class StoreState {
 
-    /** A store that nothing was written to. */
+    /** The state of a new store. */
     static final StoreState EMPTY = new StoreState(new TreeMap<>(), new TreeMap<>());
 
     private record Held(String value, long expiryMillis) {}
@@ -76,7 +76,9 @@ final class StoreState {
         return copy;
     }
 
-    /** Returns what can be read at a moment, by bucket; the default one has the empty name. */
+    /**
+     * Returns the live entries at the given time, by bucket. The default bucket has the empty name.
+     */
     SortedMap<String, SortedMap<String, String>> readableAt(long nowMillis) {
         SortedMap<String, SortedMap<String, String>> readable = new TreeMap<>();
         readable.put("", liveAt(defaultBucket, nowMillis));

@@ -10,20 +10,20 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The workloads of the crash tests that are about tables: memtables are flushed, tables merged, and
- * what is not needed any more deleted, with all that may come in between.
+ * The crash test workloads for the LSM tree: flushes, compactions and the deletion of obsolete
+ * files, interleaved with other operations.
  */
 public final class TreeWorkloads {
 
     private static final int BLOCK_BYTES = 512;
 
-    /** Nothing is merged unless asked for. */
+    /** Compacts only on request. */
     private static final TreeShape FLAT = new TreeShape(64 << 10, 20, 1, BLOCK_BYTES);
 
-    /** Two runs of a level are merged into one of the next, down to the bottom. */
+    /** Compacts a level as soon as it has two sorted runs, down to the bottom level. */
     private static final TreeShape STEEP = new TreeShape(4 << 10, 2, 2, BLOCK_BYTES);
 
-    /** Tables of a few entries, so that a merge takes several steps. */
+    /** Uses tiny tables, so that a compaction takes several steps. */
     private static final TreeShape FINE = new TreeShape(1 << 10, 2, 1, BLOCK_BYTES);
 
     private final WorkloadScript script;
@@ -32,7 +32,7 @@ public final class TreeWorkloads {
         script = new WorkloadScript(seed, keys);
     }
 
-    /** Returns all workloads of a seed. */
+    /** Returns all workloads for a seed. */
     public static List<CrashWorkload> all(long seed) {
         return List.of(
                 new TreeWorkloads(seed, 7).flushes(),
@@ -62,7 +62,7 @@ public final class TreeWorkloads {
         return script.workload("flushes", FLAT, 12, 96);
     }
 
-    /** A copy of a store that has tables, large values, and a log of several segments. */
+    /** Checkpoints a store that has tables, large values and several log segments. */
     private CrashWorkload copies() {
         script.putAll(6, BUFFERED, 300, 1500);
         script.add(new StoreAction.Flush());
@@ -87,8 +87,8 @@ public final class TreeWorkloads {
     }
 
     /**
-     * Segments of two pages, filled, flushed and used again, so that either page can be old. The
-     * first record of each ends in its second page.
+     * Fills, flushes and recycles two-page segments, so that either page can hold old data. The
+     * first record of each segment ends in its second page.
      */
     private CrashWorkload recycledSegments() {
         for (int i = 0; i < 6; i++) {
@@ -124,7 +124,7 @@ public final class TreeWorkloads {
         return script.workload("merges in steps", FINE, 7, 256);
     }
 
-    /** Each flush has keys of its own, so tables go down as they are. */
+    /** Each flush has a disjoint key range, so compactions are trivial moves. */
     private CrashWorkload moves() {
         for (int i = 0; i < 5; i++) {
             for (int n = 0; n < 4; n++) {
@@ -217,7 +217,10 @@ public final class TreeWorkloads {
         return script.workload("tables closed and opened", STEEP, 8, 128);
     }
 
-    /** Values stay in the log, are overwritten, and are moved so that segments can go. */
+    /**
+     * Overwrites values in the value log, so that the rest are relocated and their segments
+     * reclaimed.
+     */
     private CrashWorkload largeValues() {
         for (int i = 0; i < 6; i++) {
             script.putAll(4, BUFFERED, 550, 950);
@@ -237,7 +240,7 @@ public final class TreeWorkloads {
         return script.workload("large values", STEEP, 5, 128);
     }
 
-    /** What is being moved is overwritten and deleted meanwhile, and the store opened again. */
+    /** Overwrites and deletes values, and reopens the store, while relocation is in progress. */
     private CrashWorkload largeValuesInSteps() {
         for (int i = 0; i < 3; i++) {
             script.putAll(14, BUFFERED, 520, 700);

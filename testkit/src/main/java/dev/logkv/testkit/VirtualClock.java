@@ -5,14 +5,14 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A wall clock that stands still until it is moved, in steps of a millisecond. Like a real one it
- * may be set back. A {@link SimulatedScheduler} moves it on as its own time passes.
+ * A manually advanced wall clock with millisecond resolution. Like a real one, it can be set back.
+ * A {@link SimulatedScheduler} advances it along with virtual time.
  *
- * <p>May be used by many threads.
+ * <p>Thread-safe.
  */
 public final class VirtualClock implements InstantSource {
 
-    /** Where a clock stands when the test does not care: the first moment of 2026, in UTC. */
+    /** The default start time, 2026-01-01T00:00Z. */
     public static final long START_MILLIS = 1_767_225_600_000L;
 
     private final AtomicLong millis;
@@ -22,7 +22,7 @@ public final class VirtualClock implements InstantSource {
     }
 
     /**
-     * @param millis where it stands, in milliseconds since 1970-01-01T00:00Z
+     * @param millis the start time, in milliseconds since 1970-01-01T00:00Z
      */
     public VirtualClock(long millis) {
         this.millis = new AtomicLong(millis);
@@ -38,13 +38,16 @@ public final class VirtualClock implements InstantSource {
         return millis.get();
     }
 
-    /** Lets the clock jump, forward or back. No time passes by that: no delay comes to its end. */
+    /**
+     * Sets the clock forward or back. This does not advance a scheduler's time, so no delay
+     * expires.
+     */
     public void set(long millis) {
         this.millis.set(millis);
     }
 
     /**
-     * Moves the clock on.
+     * Advances the clock.
      *
      * @throws IllegalArgumentException if the time is negative; see {@link #set}
      */

@@ -4,18 +4,18 @@ import dev.logkv.engine.fs.Directory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
-/** Hears of each part of a file that somebody loads before he reads it. */
+/** Observes the prefetch requests made through {@link Directory#load}. */
 @FunctionalInterface
 public interface WatchedLoads {
 
     /**
-     * Takes note of a part.
+     * Called for each requested range.
      *
-     * @return whether to say that it was not in memory
+     * @return true to report that the range was not in memory
      */
     boolean load(long offset, long bytes);
 
-    /** Returns a directory that does what another one does, and tells of loads. */
+    /** Returns a directory that delegates to another and reports its prefetch requests. */
     static Directory in(Directory real, WatchedLoads loads) {
         return (Directory)
                 Proxy.newProxyInstance(

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** The actions of one workload while it is being written, out of a seed. */
+/** Builds the actions of one crash workload from a seed. */
 public final class WorkloadScript {
 
-    /** How many times as closely as in an ordinary run the workloads are looked at. */
+    /** A multiplier for the number of crash images and the rate of nested crashes. */
     private static final int CLOSENESS = Integer.getInteger("logkv.crash.closeness", 1);
 
     private final long seed;
@@ -24,7 +24,7 @@ public final class WorkloadScript {
     private final List<StoreAction> actions = new ArrayList<>();
 
     /**
-     * @param keys how many different ones there are
+     * @param keys the number of distinct keys
      */
     public WorkloadScript(long seed, int keys) {
         this.seed = seed;
@@ -32,7 +32,10 @@ public final class WorkloadScript {
         this.random = new SplittableRandom(seed);
     }
 
-    /** Returns a workload of the actions, without background syncs unless told. */
+    /**
+     * Returns a workload with the default tree shape. A {@code syncMillis} of 0 disables background
+     * syncs.
+     */
     CrashWorkload workload(
             String name, long segmentBytes, long syncMillis, int imagesMax, int nestedOneIn) {
         Options options = options(segmentBytes, syncMillis);
@@ -40,12 +43,12 @@ public final class WorkloadScript {
         return workload(name, options, shape, imagesMax, nestedOneIn);
     }
 
-    /** Returns a workload of the actions, in the smallest segments. */
+    /** Returns a workload with the minimum segment size. */
     CrashWorkload workload(String name, TreeShape shape, int imagesMax, int nestedOneIn) {
         return workload(name, shape, Options.SEGMENT_BYTES_MIN, imagesMax, nestedOneIn);
     }
 
-    /** Returns a workload of the actions, with tables of some shape. */
+    /** Returns a workload with the given tree shape and segment size. */
     CrashWorkload workload(
             String name, TreeShape shape, long segmentBytes, int imagesMax, int nestedOneIn) {
         return workload(name, options(segmentBytes, 0), shape, imagesMax, nestedOneIn);
@@ -74,7 +77,7 @@ public final class WorkloadScript {
                 .build();
     }
 
-    /** Returns what was written so far. */
+    /** Returns the actions added so far. */
     public List<StoreAction> actions() {
         return List.copyOf(actions);
     }
@@ -105,7 +108,7 @@ public final class WorkloadScript {
         return Change.put(bucket, key(), text(number(bytesMin, bytesMax)));
     }
 
-    /** Returns a delete of some neighbouring keys; now and then of all behind one. */
+    /** Returns a range deletion of adjacent keys, occasionally with no upper bound. */
     public Change rangeDelete(String bucket) {
         int from = number(0, keys);
         int to = number(from + 1, keys + 2);
@@ -128,7 +131,7 @@ public final class WorkloadScript {
         return random.nextBoolean() ? SYNC : BUFFERED;
     }
 
-    /** Returns whether something happens that does once in so many times. */
+    /** Returns true with probability {@code 1 / times}. */
     boolean onceIn(int times) {
         return random.nextInt(times) == 0;
     }

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Another JVM with the class path of this one, started for a test and killed with it. */
+/** A child JVM for a test, by default with this JVM's class path. Closing it kills the process. */
 public final class ChildJvm implements AutoCloseable {
 
-    /** Far more than anything takes that is read with a limit, in seconds. */
+    /** The timeout of {@link #limited} in seconds, far longer than any read should take. */
     private static final int READ_SECONDS_MAX = 120;
 
     /** A JVM that imitates another operating system passes these on to its children. */
@@ -36,18 +36,16 @@ public final class ChildJvm implements AutoCloseable {
                         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    /**
-     * Starts a class with a main method. What it prints to its error stream shows in the test's.
-     */
+    /** Starts a main class. The child inherits the test's standard error. */
     public static ChildJvm start(Class<?> main, List<String> options, String... arguments)
             throws IOException {
         return start(List.of(), System.getProperty("java.class.path"), main, options, arguments);
     }
 
     /**
-     * Starts a class with a main method under another command, with another class path.
+     * Starts a main class under a wrapper command and with the given class path.
      *
-     * @param around the command, which is to run the one behind it
+     * @param around the wrapper command, to which the java command is appended
      */
     public static ChildJvm start(
             List<String> around,
@@ -80,7 +78,7 @@ public final class ChildJvm implements AutoCloseable {
         return command;
     }
 
-    /** Reads from it, and kills it if that takes minutes; the reading ends with its output then. */
+    /** Runs a read of the child's output. On timeout, kills the child, which ends the read. */
     public <T extends @Nullable Object> T limited(Supplier<T> reading) {
         CompletableFuture<Void> limit =
                 CompletableFuture.runAsync(
@@ -93,7 +91,7 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** Returns the next line that it prints, or null when it has ended. */
+    /** Returns the next line of output, or null at the end of the output. */
     public @Nullable String line() {
         try {
             return output.readLine();
@@ -102,7 +100,7 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** Returns all that it prints until its end. */
+    /** Returns all remaining lines of output. */
     public List<String> lines() {
         return output.lines().toList();
     }
@@ -111,25 +109,28 @@ public final class ChildJvm implements AutoCloseable {
         return process.pid();
     }
 
-    /** Gives it a line to read. */
+    /** Writes a line to the child's standard input. */
     public void tell(String line) throws IOException {
         Writer input = process.outputWriter(StandardCharsets.UTF_8);
         input.write(line + "\n");
         input.flush();
     }
 
-    /** Lets it go on, if it waits for its input to end. */
+    /** Closes the child's standard input. */
     public void endInput() throws IOException {
         process.getOutputStream().close();
     }
 
-    /** Kills it as {@code kill -9} does, and waits for its end; what it printed stays readable. */
+    /**
+     * Kills the child as {@code kill -9} does and waits for it to exit. Its output remains
+     * readable.
+     */
     public void kill() {
-        process.toHandle().destroyForcibly(); // the one of Process would close the streams
+        process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the streams
         exitCode();
     }
 
-    /** Waits for its end, but not longer; returns whether it came. */
+    /** Waits up to the given time and returns whether the child exited. */
     public boolean endsWithin(long time, TimeUnit unit) {
         try {
             process.onExit().get(time, unit);
@@ -141,7 +142,7 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** Waits for its end. */
+    /** Waits for the child to exit and returns its exit code. */
     public int exitCode() {
         return process.onExit().join().exitValue();
     }
@@ -152,7 +153,9 @@ public final class ChildJvm implements AutoCloseable {
         exitCode();
     }
 
-    /** The JVM, too, if it runs under another command. */
+    /**
+     * Kills the process and its descendants, which include the JVM if there is a wrapper command.
+     */
     private void killAll() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();

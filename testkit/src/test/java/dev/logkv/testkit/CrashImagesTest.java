@@ -98,7 +98,7 @@ class CrashImagesTest extends SimulationFixture {
     void write_overSectors_isTornBetweenThemOnly() throws IOException {
         StoreFile file = durable("f", filled(2048, 0));
         file.write(
-                256, MemorySegment.ofArray(filled(1024, 1))); // three sectors, two of them in part
+                256, MemorySegment.ofArray(filled(1024, 1))); // three sectors, two of them partial
         Set<String> states =
                 contents("f").stream()
                         .map(content -> "" + content[256] + content[512] + content[1024])
@@ -132,7 +132,7 @@ class CrashImagesTest extends SimulationFixture {
         StoreFile file = durable("f", filled(3 * 4096, 0));
         try (Arena arena = Arena.ofShared()) {
             MemorySegment mapping = file.map(file.size(), true, arena);
-            file.write(4000, MemorySegment.ofArray(filled(200, 1))); // over the end of the page
+            file.write(4000, MemorySegment.ofArray(filled(200, 1))); // crosses a page boundary
             set(mapping, 0, 1);
             set(mapping, 8192, 1);
             file.forceFirst(mapping, 10);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A system on which a force of the channel leaves alone what was stored through a mapping. */
+/** Tests a simulated system on which fsync does not cover memory-mapped stores. */
 class ForceReachTest {
 
     private static final int PAGE = Page.BYTES;
@@ -61,7 +61,7 @@ class ForceReachTest {
                 .containsExactly(0, 1, 0);
     }
 
-    /** Both are in one page of memory: when that reaches the device it has the newer bytes. */
+    /** The store and the write share one cached page, so its writeback includes the newer bytes. */
     @Test
     void force_writtenOverWhatWasStored_neverComesBackOlder() throws IOException {
         SimulationFixture.set(mapping, 0, 1);

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** What every scheduler does. */
+/** The contract tests that every scheduler must pass. */
 abstract class SchedulerContract {
 
     private final Scheduler scheduler = create();
@@ -150,7 +150,10 @@ abstract class SchedulerContract {
         assertThat(turns).hasValue(1);
     }
 
-    /** More than there are threads to share: those that wait must not keep the last one from it. */
+    /**
+     * More workers wait than the pool has threads. They must not starve the worker that they wait
+     * for.
+     */
     @Test
     void await_byManySteps_othersGoOnMeanwhile() {
         CompletableFuture<String> last = new CompletableFuture<>();
@@ -265,7 +268,8 @@ abstract class SchedulerContract {
     void awaitWithLimit_futureNeverDone_returnsFalseWhenItIsOver() {
         long began = scheduler.millis();
         assertThat(scheduler.await(new CompletableFuture<>(), 3)).isFalse();
-        assertThat(scheduler.millis()).isGreaterThanOrEqualTo(began + 2); // a part may be cut off
+        assertThat(scheduler.millis())
+                .isGreaterThanOrEqualTo(began + 2); // allows for rounding down
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Faults, the limit of the device, and leaks. */
+/** Tests fault injection, the disk capacity and leak detection. */
 class SimulatedFileSystemTest extends SimulationFixture {
 
     @Test

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** A simulated directory to work in, and its crash images in plain words. */
+/**
+ * A base class that provides a simulated directory and its crash images as maps of file contents.
+ */
 abstract class SimulationFixture {
 
     static final Path STORE = Path.of("/store");
@@ -85,7 +87,7 @@ abstract class SimulationFixture {
         return MemorySegment.ofArray(bytes(text));
     }
 
-    /** Returns as many bytes of one value. */
+    /** Returns an array filled with one value. */
     static byte[] filled(int count, int value) {
         byte[] bytes = new byte[count];
         MemorySegment.ofArray(bytes).fill((byte) value);

@@ -4,7 +4,10 @@ import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import org.junit.jupiter.api.Timeout;
 
-/** The timeout is for a wake-up that got lost; the wait for it takes no interrupt. */
+/**
+ * The timeout catches a lost wake-up. It needs a separate thread because the wait ignores
+ * interrupts.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ThreadSchedulerContractTest extends SchedulerContract {
 

@@ -47,7 +47,7 @@ class KeyHashTest {
             counts[(int) (KeyHash.of(3, 1, key) >>> 54)]++;
         }
         for (int count : counts) {
-            // Mean 64, standard deviation 8: six of them.
+            // Allow six standard deviations (8 each) around the mean of 64.
             assertThat(count).isBetween(16, 112);
         }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MergingCursorTest {
 
-    /** An operation somewhere in memory. */
+    /** An encoded operation with its bucket, key and sequence number. */
     @SuppressWarnings("ArrayRecordComponent") // compared by the order below only
     private record Entry(int bucket, byte[] key, long sequence, MemorySegment bytes) {}
 
@@ -218,7 +218,7 @@ class MergingCursorTest {
             return entries.get(index).sequence();
         }
 
-        /** Returns how often the sequence was asked for. */
+        /** Returns the number of calls to {@code sequence()}. */
         long asked() {
             return asked;
         }

@@ -50,7 +50,7 @@ class OperationTest {
         }
     }
 
-    /** In bytes that end with it, so that a long head cannot be read beyond. */
+    /** Decodes from a buffer that ends with the operation, so that reading past its end fails. */
     private static void assertRead(int bucket, int keyBytes, int valueBytes, byte kind) {
         byte[] key = new byte[keyBytes];
         Arrays.fill(key, (byte) 0xff);

@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Draws range deletions, and places in a key space so small that they often meet. */
+/** Generates range deletions and keys in a key space so small that they often overlap. */
 final class RandomDeletions {
 
     private RandomDeletions() {}
 
-    /** Returns some range deletions with different sequence numbers from 1 on, in any order. */
+    /** Returns range deletions with distinct sequence numbers starting at 1, in random order. */
     static List<RangeDeletion> draw(Random random, int count) {
         List<RangeDeletion> deletions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -23,7 +23,7 @@ final class RandomDeletions {
         return deletions;
     }
 
-    /** Returns a place in one of three buckets. */
+    /** Returns a random key in one of three buckets. */
     static BucketKey place(Random random) {
         byte[] key = new byte[random.nextInt(4) == 0 ? 8 + random.nextInt(3) : random.nextInt(3)];
         if (key.length > 0) {

@@ -128,7 +128,7 @@ class RangeDeletionsTest {
         assertThat(allocated).isLessThan(10_000);
     }
 
-    /** With a step for each range deletion this takes minutes. */
+    /** This would take minutes with one step per range deletion. */
     @Test
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void covering_manyDeletionsTooNewForTheReader_isFast() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Limits of a tree of control groups, made of ordinary files. */
+/** Tests reading cgroup limits from a fake hierarchy of ordinary files. */
 class ControlGroupTest {
 
     @TempDir Path temp;

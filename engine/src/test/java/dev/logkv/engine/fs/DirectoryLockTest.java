@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may have a directory when the operating system's lock does not tell. */
+/** Tests who owns a directory in cases that the operating system's lock alone cannot decide. */
 class DirectoryLockTest {
 
     @TempDir Path temp;
@@ -36,7 +36,7 @@ class DirectoryLockTest {
         lockFile = store.resolve(Directory.LOCK_FILE);
     }
 
-    /** Whoever has it may have been stopped, and comes back much later. */
+    /** The process that is creating the lock file may be suspended and resume much later. */
     @Test
     void lock_somebodyIsMakingTheFileAndDoesNotEnd_isRefused() throws IOException {
         Path unfinished = store.resolve(DirectoryLock.UNFINISHED);
@@ -49,7 +49,10 @@ class DirectoryLockTest {
         }
     }
 
-    /** Where locks are mandatory, as on Windows, nobody else could read the name otherwise. */
+    /**
+     * With mandatory locks, as on Windows, other processes could not read the owner from a locked
+     * range.
+     */
     @Test
     void lock_heldByAnotherProcess_leavesItsNameToBeRead() throws IOException {
         try (LockingProcess holder = LockingProcess.start(store, Then.HOLD)) {
@@ -98,7 +101,10 @@ class DirectoryLockTest {
         }
     }
 
-    /** The line is the one of release 0.1.0 at its first build, which has no marks. */
+    /**
+     * Uses the owner line of the first 0.1.0 build, which lacks the part that starts with the boot
+     * id.
+     */
     @Test
     void lock_lineOfAnEarlierBuild_isHeldOnlyByThatProcess() throws IOException {
         try (LockingProcess holder = LockingProcess.start(store, Then.READ)) {
@@ -202,7 +208,7 @@ class DirectoryLockTest {
         }
     }
 
-    /** A force would find it, but what is written before that may be another one's. */
+    /** The next fsync would detect it, but writes before then could hit files of a new owner. */
     @Test
     void write_lockFileWasDeletedSinceTheLastForce_isRefusedSoon() throws IOException {
         try (Directory directory = disk.openDirectory(store);
@@ -305,7 +311,7 @@ class DirectoryLockTest {
         }
     }
 
-    /** As another machine sees it that has mounted the same directory. */
+    /** Simulates another machine that has mounted the same directory. */
     @Test
     void lock_heldUnderAnotherDeviceNumber_isRefusedAlsoIfThereIsALink() throws IOException {
         Files.createFile(lockFile);

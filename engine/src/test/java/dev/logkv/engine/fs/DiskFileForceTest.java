@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whether a mapping itself is forced. No test can look behind the page cache, but memory that is no
- * mapping shows it: the JVM refuses to force that.
+ * Tests whether a mapping is synced explicitly. A test cannot see past the page cache, so it passes
+ * unmapped memory, which the JVM refuses to sync.
  */
 class DiskFileForceTest {
 

@@ -16,7 +16,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only the real file system has: permissions, symbolic links, other processes. */
+/** Tests features of the real file system: permissions, symbolic links and other processes. */
 class DiskFileSystemTest {
 
     @TempDir Path temp;
@@ -168,7 +168,7 @@ class DiskFileSystemTest {
         assertThat(DiskFileSystem.keeperOfLink(temp.getRoot(), _ -> true)).isNull();
     }
 
-    /** An administrator's look at a service's store must not lock the service out. */
+    /** An administrator who inspects a service's store must not lock the service out. */
     @Test
     void root_inTheDirectoryOfSomebodyElse_makesEverythingForThem() throws IOException {
         assumePosix();
@@ -200,7 +200,10 @@ class DiskFileSystemTest {
         assertThat(inodeOf(temp).user()).isZero();
     }
 
-    /** Whoever owns the directory could have a file of root's given to himself. */
+    /**
+     * Otherwise the directory's owner could use a hard link to take ownership of one of root's
+     * files.
+     */
     @Test
     void own_aFileWithOtherNames_isLeftAlone() throws IOException {
         assumePosix();

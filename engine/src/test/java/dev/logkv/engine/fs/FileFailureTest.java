@@ -59,7 +59,7 @@ class FileFailureTest {
         }
     }
 
-    /** As everybody writes it who lets a failure out of the engine. */
+    /** Builds the messages the way the engine does when it translates a failure for the API. */
     @Test
     void messageOfTheApi_hasNoClassName() {
         IOException failure = explained(new AccessDeniedException("/data/LOCK"));

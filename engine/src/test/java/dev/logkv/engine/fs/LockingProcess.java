@@ -8,19 +8,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A process that takes the lock of a directory and prints how that went. */
+/** A child process that tries to lock a directory and prints the outcome. */
 final class LockingProcess implements AutoCloseable {
 
     static final String LOCKED = "locked";
 
-    /** What the process does when it has the lock. */
+    /** What the process does after it acquires the lock. */
     enum Then {
-        /** Lets go and ends. */
+        /** Releases the lock and exits. */
         RELEASE,
-        /** Keeps it until it is killed. */
+        /** Holds the lock until it is killed. */
         HOLD,
         /**
-         * Reads the lock file, as a copy of the directory does, by which POSIX drops its lock; then
+         * Reads the lock file, as copying the directory would, which releases its POSIX lock. Then
          * waits to be killed.
          */
         READ
@@ -33,9 +33,9 @@ final class LockingProcess implements AutoCloseable {
     }
 
     /**
-     * Starts one.
+     * Starts the process.
      *
-     * @param around a command that runs the one after it
+     * @param around a wrapper command, to which the java command is appended
      */
     static LockingProcess start(Path directory, Then then, String... around) throws IOException {
         List<String> command = new ArrayList<>(List.of(around));
@@ -50,7 +50,10 @@ final class LockingProcess implements AutoCloseable {
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
     }
 
-    /** Returns {@link #LOCKED}, or why not; null if it has ended without a word. */
+    /**
+     * Returns {@link #LOCKED} or the reason for the failure, or null if the process exited without
+     * output.
+     */
     String answer() throws IOException {
         return String.valueOf(process.inputReader().readLine());
     }
@@ -64,7 +67,7 @@ final class LockingProcess implements AutoCloseable {
         kill();
     }
 
-    /** Kills it, and whatever it has started, and waits for the end. */
+    /** Kills the process and its descendants, and waits for it to exit. */
     void kill() {
         List<ProcessHandle> all = process.descendants().toList();
         all.forEach(ProcessHandle::destroyForcibly);
@@ -72,7 +75,7 @@ final class LockingProcess implements AutoCloseable {
         all.forEach(handle -> handle.onExit().join());
     }
 
-    /** Takes the directory, and what to do then. */
+    /** Runs the child. The arguments are the directory and a {@link Then}. */
     public static void main(String[] args) throws IOException {
         Path path = Path.of(args[0]);
         Then then = Then.valueOf(args[1]);
@@ -83,7 +86,7 @@ final class LockingProcess implements AutoCloseable {
             }
             System.out.println(LOCKED);
             if (then != Then.RELEASE) {
-                // Nobody writes to this process: it waits here until it is killed.
+                // Blocks until killed, since nothing writes to standard input.
                 System.in.read();
             }
         } catch (LogKVException.Locked e) {

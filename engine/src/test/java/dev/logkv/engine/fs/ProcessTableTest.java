@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes as the kernel shows them, made of ordinary files. */
+/** Tests reading process state from a fake {@code /proc} of ordinary files. */
 class ProcessTableTest {
 
     private static final String RUNS = "S 1 7 7 0 -1 4194560";
@@ -47,7 +47,7 @@ class ProcessTableTest {
         assertThat(processes.mark(7)).isNotNull();
     }
 
-    /** Killed, its files closed, but still in the table. */
+    /** A zombie has been killed and its files closed, but is still in the process table. */
     @Test
     void mark_allThreadsAreEnding_isNull() throws IOException {
         thread("7", ENDED);
@@ -76,7 +76,9 @@ class ProcessTableTest {
         assertThat(new ProcessTable(proc.resolve("none")).markOfThis()).isNull();
     }
 
-    /** The command may be anything that a file can be called. */
+    /**
+     * The command name can contain anything that a file name can, including spaces and parentheses.
+     */
     private void thread(String path, String beginning) throws IOException {
         Path directory = Files.createDirectories(proc.resolve(path));
         Files.writeString(

@@ -35,7 +35,7 @@ class SegmentSizesTest {
         assertThat(SegmentSizes.least(4 * KIB)).isEqualTo(4 * KIB);
     }
 
-    /** A small device holds many of them, and never half of a small step more than of a large. */
+    /** Segments shrink with the available space, so that a small disk holds many of them. */
     @ParameterizedTest
     @CsvSource({"1, 16", "20, 256", "50, 512", "200, 2048", "900, 8192", "5000, 65536"})
     void fitting_smallDevice_isASmallPartOfIt(long roomMib, long kib) {

@@ -32,7 +32,7 @@ class MeterTest {
         assertThat(counted).isBetween(OPERATIONS - 256L, (long) OPERATIONS);
     }
 
-    /** Each round is as long as the mean distance. */
+    /** The period of the operations equals the mean sampling interval. */
     @Test
     void next_operationsInRounds_leavesOutNoPlaceInThem() {
         int[] samples = new int[128];

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * Readers beside a writer. Operation number i is on key i mod {@link #KEYS}, so a reader knows for
- * every sequence which operation it must see, through all growth and sorting.
+ * Tests readers that run concurrently with a writer while the memtable grows and sorts. Operation i
+ * writes key i mod {@link #KEYS}, so a reader can compute which one it must see at any sequence
+ * number.
  */
 class MemtableConcurrencyTest {
 

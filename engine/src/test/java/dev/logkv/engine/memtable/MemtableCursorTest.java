@@ -275,7 +275,7 @@ class MemtableCursorTest {
                 Memtable memtable = memtable(log)) {
             Random random = new Random(8);
             Model model = new Model(FIRST);
-            // Each key ends where another goes on, up to the longest: one more window at each.
+            // Long keys that are prefixes of one another: each adds one more key window.
             TestKeys keys =
                     r -> {
                         byte[] key = new byte[65_535 - 8 * r.nextInt(100)];

@@ -197,7 +197,7 @@ class MemtableFindTest {
             long allocated = allocatedBytes() - before;
 
             assertThat(found).isEqualTo(count);
-            // Less than one byte a call: whatever the JVM needs once, but nothing for each call.
+            // Under one byte per call allows one-time JVM allocations, but none per call.
             assertThat(allocated).isLessThan(count);
         }
     }

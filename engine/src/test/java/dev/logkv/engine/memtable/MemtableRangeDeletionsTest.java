@@ -29,7 +29,7 @@ class MemtableRangeDeletionsTest {
     private static final long FIRST = 1_000;
     private static final int BUCKET = 3;
 
-    /** An operation on a key, or on keys from one to another. */
+    /** An operation on a single key or on a key range. */
     private record Step(int from, int to, boolean isRange, long offset) {
         boolean covers(int key) {
             return isRange && from <= key && key < to;
@@ -210,7 +210,7 @@ class MemtableRangeDeletionsTest {
             memtable.index(64, log.end());
             long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
-            // Copying all for each would take 100 KB and more.
+            // Copying all range deletions on each insert would average 100 KB or more.
             assertThat(allocated / count).isLessThan(10_000);
             for (int i = 0; i < count; i += 97) {
                 assertThat(memtable.rangeDeletions().covering(BUCKET, key(i), 0, Long.MAX_VALUE))
@@ -221,7 +221,10 @@ class MemtableRangeDeletionsTest {
         }
     }
 
-    /** Number i deletes one key, i mod 97, or the keys from it on: readers know what covers it. */
+    /**
+     * Operation i deletes key i mod 97, or a range that starts there, so readers can compute what
+     * covers a key.
+     */
     @Test
     void covering_whileWriterIndexes_seesExactlyItsSequence() throws Exception {
         int count = 20_000;

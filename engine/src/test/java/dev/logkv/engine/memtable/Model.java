@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a memtable must hold: all versions in internal order, in a {@link TreeMap}. */
+/** The reference model of a memtable: all versions in internal key order, in a {@link TreeMap}. */
 final class Model {
 
     /** A version of a key. */
@@ -41,12 +41,12 @@ final class Model {
         this.firstSequence = firstSequence;
     }
 
-    /** Returns how many operations were indexed and entered here. */
+    /** Returns the number of operations that were indexed and added to the model. */
     long published() {
         return published;
     }
 
-    /** Writes a record of a few operations to the log, indexes it and enters it here. */
+    /** Writes a record of a few operations to the log, indexes it and adds it to the model. */
     void step(Random random, TestKeys keys, TestLog log, Memtable memtable) {
         log.gap(random.nextInt(30));
         long from = log.end();
@@ -67,7 +67,7 @@ final class Model {
         published += count;
     }
 
-    /** Checks finds of every key at random sequences. */
+    /** Checks a lookup of every key at random sequence numbers. */
     void assertFinds(Random random, Memtable memtable, long hashSeed) {
         for (Version version : offsets.keySet()) {
             assertFind(memtable, hashSeed, version.bucket(), version.key(), newest());
@@ -103,7 +103,7 @@ final class Model {
         return firstSequence + published - 1;
     }
 
-    /** Returns a random bucket, most often the first; sometimes one that takes two bytes. */
+    /** Returns a random bucket id, usually 0 and sometimes one that is encoded in two bytes. */
     static int bucket(Random random) {
         return random.nextInt(4) == 0 ? 200 * random.nextInt(BUCKETS) : 0;
     }
@@ -143,7 +143,10 @@ final class Model {
         assertEnded(cursor);
     }
 
-    /** Checks that of each key the newest version shows, and none where it does not belong. */
+    /**
+     * Checks that the cursor returns the newest version of each key, and only expected versions, in
+     * order.
+     */
     private void assertShowsNewest(EntryCursor cursor, List<Version> versions) {
         Set<Version> left = newestOfEach(versions);
         int index = 0;
@@ -158,7 +161,9 @@ final class Model {
         assertEnded(cursor);
     }
 
-    /** Looks at neighbours: in either direction the versions of a key come one after another. */
+    /**
+     * Compares adjacent entries, since the versions of a key are contiguous in either direction.
+     */
     private static Set<Version> newestOfEach(List<Version> versions) {
         Set<Version> newest = new TreeSet<>(ORDER);
         Version last = null;

@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;
 
-/** Draws keys of a shape that makes an order or a hash table work hard. */
+/** Generates keys that stress sorting or hashing. */
 @FunctionalInterface
 interface TestKeys {
 
     byte[] next(Random random);
 
-    /** Returns one of the shapes. */
+    /** Returns a randomly chosen generator. */
     static TestKeys shape(Random random) {
         return switch (random.nextInt(7)) {
             case 0 -> r -> bytes(r, 16);

@@ -6,8 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Writes operations into native memory as a log segment holds them, with gaps as record heads
- * leave.
+ * Writes operations to native memory in the layout of a log segment, with gaps for record headers.
  */
 final class TestLog implements AutoCloseable {
 
@@ -23,12 +22,12 @@ final class TestLog implements AutoCloseable {
         return bytes;
     }
 
-    /** Returns where the next operation will be. */
+    /** Returns the offset of the next operation. */
     long end() {
         return end;
     }
 
-    /** Leaves out bytes, like the head of a record. */
+    /** Skips bytes, as a record header would. */
     TestLog gap(int size) {
         end += size;
         return this;

@@ -9,10 +9,12 @@ import java.lang.classfile.attribute.CodeAttribute;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Looks at the length of methods that are not to be compiled into those of users. */
+/**
+ * Checks that methods which must not be inlined into user code are too long for the JIT to inline.
+ */
 class CompiledAloneTest {
 
-    /** The compiler of the JVM takes longer ones into no other method: its FreqInlineSize. */
+    /** HotSpot's FreqInlineSize: the maximum bytecode length of a hot method that is inlined. */
     private static final int TAKEN_IN_MAX = 325;
 
     @Test

@@ -30,7 +30,7 @@ class HealthTest {
         logger.setLevel(null);
     }
 
-    /** Whoever waits would do so for ever. */
+    /** Without the retry, a waiting thread would block forever. */
     @Test
     void turnReadOnly_memoryRunsOutWhileOthersAreTold_tellsThemLater() {
         List<String> told = new ArrayList<>();

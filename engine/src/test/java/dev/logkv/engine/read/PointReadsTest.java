@@ -20,7 +20,7 @@ class PointReadsTest {
         assertThat(reads.await(ticket)).isTrue();
     }
 
-    /** There is a read at any time, as where many threads read for long. */
+    /** Some read is always in progress, as under sustained load from many threads. */
     @Test
     void await_readsOverlapWithoutAnEnd_isTrueOnceThoseOfTheTicketHaveEnded() {
         int read = reads.begin();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.Compression;
 import org.junit.jupiter.api.Test;
 
-/** Nothing that compresses is on the class path of the engine's own tests. */
+/** Relies on the engine's test class path having no compressor. */
 class CompressorsTest {
 
     @Test

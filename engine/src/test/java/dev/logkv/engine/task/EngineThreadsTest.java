@@ -14,14 +14,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The timeout is for a wake-up that got lost; the wait for it takes no interrupt. */
+/**
+ * The timeout catches a lost wake-up. It needs a separate thread because the wait ignores
+ * interrupts.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class EngineThreadsTest {
 
     private final ThreadScheduler scheduler =
             new ThreadScheduler("logkv-test-", new EngineThreads());
 
-    /** More turns than threads block, and nobody was told that they wait. */
+    /** More workers block than the pool has threads, without notifying the scheduler. */
     @Test
     void start_everyThreadBlocked_oneMoreComesForTheNextWorker() throws InterruptedException {
         int blocked = 3 * EngineThreads.THREADS_MAX;
@@ -72,8 +75,8 @@ final class EngineThreadsTest {
     }
 
     /**
-     * Many workers on few threads, some of which stop meanwhile: each wake-up is followed by a turn
-     * that sees what the waker did, and no turn begins before the last one has ended.
+     * Runs many workers on few threads while some of them stop. Each wake-up must be followed by a
+     * turn that sees the waker's writes, and a worker's turns must not overlap.
      */
     @Test
     void wake_ofManyWorkersByManyThreads_noneIsLostAndNoTurnsOverlap() throws InterruptedException {
@@ -111,7 +114,7 @@ final class EngineThreadsTest {
         assertThat(counting).noneMatch(each -> each.overlapped.get());
     }
 
-    /** A worker that says up to where it has served those who asked. */
+    /** A worker that publishes the number of requests it has served. */
     private static final class Counting {
 
         private final AtomicInteger asked = new AtomicInteger();

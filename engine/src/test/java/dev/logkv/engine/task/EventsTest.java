@@ -158,7 +158,7 @@ final class EventsTest {
         called.await();
 
         for (int i = 0; i < CallbackDispatcher.WAITING_MAX + 5; i++) {
-            logged.acquire(); // one at a time: the log is to keep up
+            logged.acquire(); // one at a time, so that logging keeps up
             events.fire(fault);
         }
         release.countDown();
@@ -239,7 +239,7 @@ final class EventsTest {
         release.countDown();
     }
 
-    /** Fires events and waits until they are told. */
+    /** Fires events and waits until they are delivered. */
     private static void tell(Consumer<Event> listener, Event... fired) {
         Events events = events(listener);
         for (Event event : fired) {

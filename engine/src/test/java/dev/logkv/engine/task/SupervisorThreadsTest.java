@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The supervisor on real threads; what it decides is tested in virtual time. */
+/** Tests the supervisor on real threads. Its policy is tested separately in virtual time. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SupervisorThreadsTest {
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The timeout is for a wake-up that got lost; the wait for it takes no interrupt. */
+/**
+ * The timeout catches a lost wake-up. It needs a separate thread because the wait ignores
+ * interrupts.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ThreadSchedulerTest {
 
@@ -119,7 +122,7 @@ final class ThreadSchedulerTest {
 
         for (int i = 0; i < 100; i++) {
             thread.interrupt();
-            awaitFlagCleared(thread); // every park returns at once until it is
+            awaitFlagCleared(thread); // park returns immediately until then
             assertThat(thread.isAlive()).isTrue();
         }
 
@@ -152,8 +155,8 @@ final class ThreadSchedulerTest {
     }
 
     /**
-     * With one waker no other wake-up makes a lost one good, and it spins instead of sleeping to
-     * wake the worker just when that goes to sleep.
+     * Uses a single waker, so that no other wake-up can mask a lost one. The waker spins in order
+     * to wake the worker just as it parks.
      */
     @Test
     void wake_asTheWorkerGoesToSleep_isNotLost() {
@@ -180,7 +183,10 @@ final class ThreadSchedulerTest {
         assertThat(served).hasValue(rounds);
     }
 
-    /** Each writer puts something down, wakes, and waits for it, as synced writers do. */
+    /**
+     * Each writer queues a request, wakes the worker and waits for the result, as synced writers
+     * do.
+     */
     @Test
     void wake_byManyThreads_noneIsLost() throws InterruptedException {
         int writers = 4;

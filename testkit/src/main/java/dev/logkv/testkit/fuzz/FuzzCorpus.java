@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The saved inputs of a target, in the resources of the tests beside it: what once made a parser
- * fail, and what a coverage-guided fuzzer found to take a way of its own.
+ * The saved inputs of a fuzz target, stored as test resources: inputs that once broke a parser, and
+ * inputs that a coverage-guided fuzzer found to reach new paths.
  */
 public final class FuzzCorpus {
 
     private FuzzCorpus() {}
 
-    /** Returns where the inputs of a target are, or null if there are none. */
+    /** Returns the directory of a target's saved inputs, or null if there is none. */
     public static @Nullable Path directory(FuzzTarget target) {
         URL found = target.entry().getResource("/fuzz/" + target.format());
         try {
@@ -29,7 +29,7 @@ public final class FuzzCorpus {
         }
     }
 
-    /** Returns the inputs of a target, by the names of their files. */
+    /** Returns a target's saved inputs by file name. */
     public static SortedMap<String, byte[]> of(FuzzTarget target) {
         Path directory = directory(target);
         if (directory == null) {

@@ -7,10 +7,10 @@ import dev.logkv.testkit.SimulatedStore;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/** The files that an input stands for, in a simulated directory of their own. */
+/** A simulated directory that presents a fuzz input to a parser as files. */
 public final class FuzzFiles implements AutoCloseable {
 
-    /** Has the memory for all of them, one after the other. */
+    /** Provides the memory pool that all instances share. */
     private static final SimulatedFileSystem MEMORY = SimulatedFileSystem.inMemory();
 
     private final SimulatedFileSystem fs = MEMORY.another();
@@ -29,7 +29,7 @@ public final class FuzzFiles implements AutoCloseable {
         return this;
     }
 
-    /** Returns where the files are. */
+    /** Returns the directory that contains the files. */
     public Directory directory() {
         return directory;
     }

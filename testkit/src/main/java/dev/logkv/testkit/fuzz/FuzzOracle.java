@@ -8,24 +8,23 @@ import java.lang.management.ManagementFactory;
 import java.util.Locale;
 
 /**
- * What every parser owes whoever feeds it: it reads the input, or refuses it with one of the
- * exceptions that its documentation names, and in either case takes no more memory than the input
- * warrants. Anything else that is thrown is a bug.
+ * Checks the contract of every parser: it either accepts the input or rejects it with a documented
+ * exception, and it allocates memory only in proportion to the input. Any other exception is a bug.
  */
 public final class FuzzOracle {
 
-    /** Something that parses. */
+    /** A call to a parser. */
     @FunctionalInterface
     public interface Attempt {
         void run() throws IOException;
     }
 
-    /** What a parser may allocate for each byte of its input, everything together. */
+    /** The total bytes that a parser may allocate per input byte. */
     private static final long BYTES_FOR_EACH = 256;
 
     /**
-     * What it may allocate besides: buffers, messages, and the files of the simulation. More under
-     * Jazzer, which changes classes on the thread that loads them.
+     * A fixed allowance for buffers, messages and simulated files. It is raised under Jazzer, which
+     * instruments classes on the thread that loads them.
      */
     private static final long BYTES_BESIDES = Long.getLong("logkv.fuzz.besides", 8 << 20);
 
@@ -34,11 +33,11 @@ public final class FuzzOracle {
     private FuzzOracle() {}
 
     /**
-     * Parses an input.
+     * Runs a parser on an input.
      *
-     * @param inputBytes how long it is
-     * @return whether it was read, and not refused
-     * @throws AssertionError if it took more memory than that warrants
+     * @param inputBytes the length of the input
+     * @return whether the parser accepted the input
+     * @throws AssertionError if the parser allocated too much memory
      */
     public static boolean reads(int inputBytes, Attempt attempt) {
         long before = THREADS.getCurrentThreadAllocatedBytes();
@@ -67,7 +66,7 @@ public final class FuzzOracle {
         }
     }
 
-    /** Says what has to be true of an input that was read. */
+    /** Asserts a property of an accepted input. */
     public static void require(boolean holds, String what) {
         if (!holds) {
             throw new AssertionError(what);

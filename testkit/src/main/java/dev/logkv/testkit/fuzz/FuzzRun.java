@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Feeds a target with its seeds, its saved inputs, and mutations of all of them. What a parser
- * fails on is kept under {@code target/fuzz}, to become a saved input.
+ * Runs a target on its seeds, its saved inputs and random mutations of both. A failing input is
+ * written to {@code target/fuzz}, from where it can be added to the corpus.
  */
 public final class FuzzRun {
 
     private static final long SEED = Long.getLong("logkv.fuzz.seed", 1);
 
-    /** Mutations of each format, fewer of those that cost more. */
+    /** The number of mutations per format, before division by the target's cost. */
     private static final int MUTATIONS = Integer.getInteger("logkv.fuzz.mutations", 1_000);
 
     private static final Path KEPT = Path.of("target", "fuzz");

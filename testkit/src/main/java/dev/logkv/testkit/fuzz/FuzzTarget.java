@@ -4,19 +4,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The parsers of one format, as a fuzzer sees them.
+ * The fuzzing entry point for the parsers of one format.
  *
- * @param format names the directory of saved inputs, {@code fuzz/<format>} on the class path
- * @param entry has the method {@code public static void fuzzerTestOneInput(byte[])}, which fuzzers
- *     look for by its name
- * @param check that method: returns if the input was read, or refused in a documented way
- * @param seeds whole inputs, to be mutated
- * @param cost how many inputs of other formats take as long as one of this
+ * @param format the format's name; saved inputs are in {@code fuzz/<format>} on the class path
+ * @param entry a class with the method {@code public static void fuzzerTestOneInput(byte[])}, which
+ *     fuzzers find by name
+ * @param check that method; it returns normally if the input is accepted, or rejected in a
+ *     documented way
+ * @param seeds valid inputs to mutate
+ * @param cost the time per input, relative to other formats
  */
 public record FuzzTarget(
         String format, Class<?> entry, Consumer<byte[]> check, List<byte[]> seeds, int cost) {
 
-    /** A target that costs what most do. */
+    /** Creates a target with a cost of 1. */
     public FuzzTarget(String format, Class<?> entry, Consumer<byte[]> check, List<byte[]> seeds) {
         this(format, entry, check, seeds, 1);
     }

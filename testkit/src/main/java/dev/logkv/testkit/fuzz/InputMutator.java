@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Changes inputs at random: bits, bytes, numbers that parsers trip over, pieces left out, repeated
- * or taken from another input. Equal seeds give equal inputs. For one thread.
+ * A seeded, deterministic mutator for fuzz inputs. It changes bits and bytes, writes boundary
+ * values, and removes, repeats or splices in chunks. Not thread-safe.
  */
 public final class InputMutator {
 
-    /** How many changes one after the other; most inputs get few, to stay close to a whole one. */
+    /**
+     * The maximum number of mutations per input. Most inputs get few, so that they stay nearly
+     * valid.
+     */
     private static final int CHANGES_MAX = 6;
 
-    /** Inputs do not grow beyond that: parsers are asked for structure, not for size. */
+    /** The maximum input size. Fuzzing targets structure, not size. */
     private static final int INPUT_BYTES_MAX = 64 << 10;
 
     private static final int PIECE_BYTES_MAX = 64;
@@ -56,9 +59,9 @@ public final class InputMutator {
     }
 
     /**
-     * Returns a changed copy of one of some inputs.
+     * Returns a mutated copy of a randomly chosen input.
      *
-     * @param inputs at least one
+     * @param inputs the candidates, at least one
      */
     public byte[] mutate(List<byte[]> inputs) {
         byte[] input = pick(inputs).clone();
@@ -100,7 +103,7 @@ public final class InputMutator {
         return NUMBERS[random.nextInt(NUMBERS.length)];
     }
 
-    /** Stores a number of some bytes, the lowest first, as far as there is room. */
+    /** Stores a little-endian number, truncated at the end of the input. */
     private static byte[] set(byte[] input, int at, long value, int bytes) {
         for (int i = 0; i < bytes && at + i < input.length; i++) {
             input[at + i] = (byte) (value >>> (8 * i));

@@ -10,30 +10,30 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds a target through Jazzer, which follows the branches that an input takes, in a JVM of its
- * own: it brings native code along and instruments what it loads. Only the profile {@code fuzz} has
- * it on the class path; nothing is compiled against it.
+ * Runs a target under Jazzer, a coverage-guided fuzzer. It uses a separate JVM, because Jazzer has
+ * native code and instruments the classes it loads. Only the {@code fuzz} profile puts Jazzer on
+ * the class path; nothing is compiled against it.
  *
- * <p>What it prints is in {@code target/fuzz/<format>.log}, and inputs that take a way of their own
- * are in {@code target/fuzz/<format>}, beside those of earlier runs.
+ * <p>The output goes to {@code target/fuzz/<format>.log}. Inputs that reach new paths accumulate
+ * across runs in {@code target/fuzz/<format>}.
  */
 public final class JazzerRun {
 
     private static final String JAZZER = "com.code_intelligence.jazzer.Jazzer";
 
-    /** Inputs of each format, unless a time is given. */
+    /** The number of inputs per format, unless a time limit is set. */
     private static final long RUNS = Long.getLong("logkv.fuzz.runs", 1_000_000);
 
-    /** How long for each format, or 0 for as many inputs as above. */
+    /** The time limit per format, or 0 to use {@link #RUNS}. */
     private static final long SECONDS = Long.getLong("logkv.fuzz.seconds", 0);
 
-    /** The only format that is looked at, or null for all. */
+    /** The only format to fuzz, or null for all. */
     private static final @Nullable String ONLY = System.getProperty("logkv.fuzz.format");
 
-    /** One input that takes longer has no end. */
+    /** The time after which an input counts as a hang. */
     private static final int INPUT_SECONDS_MAX = 20;
 
-    /** What instrumenting the classes of a target allocates, see {@link FuzzOracle}. */
+    /** The allocation allowance for instrumenting a target's classes; see {@link FuzzOracle}. */
     private static final long BYTES_BESIDES = 1 << 30;
 
     private static final int INPUT_BYTES_MAX = 16 << 10;

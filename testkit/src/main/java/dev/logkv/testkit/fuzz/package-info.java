@@ -1,6 +1,6 @@
 /**
- * What feeds parsers with bytes that may be anything: targets, a saved corpus, seeded mutations,
- * and the way to a coverage-guided fuzzer in a JVM of its own.
+ * Fuzzing support for parsers: targets, a saved corpus, seeded mutations, and a runner that starts
+ * a coverage-guided fuzzer in a separate JVM.
  */
 @NullMarked
 package dev.logkv.testkit.fuzz;
