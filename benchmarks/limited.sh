@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# Runs a command with a limit to the memory that it may take: heap, buffers and page cache together, by a
-# control group. Needs Linux and root, or a control group that may be written to; says so and exits 3
-# when no limit can be set.
+# Runs a command in a control group that limits its total memory, including the page cache; used by the memory-limited
+# workloads of benchmarks/run.sh. Needs Linux, and root or a writable control group. Exits with 3 if it cannot set the limit.
 #
 # Usage: benchmarks/limited.sh MIB COMMAND...
 # Environment:
-#   LOGKV_CGROUP  the group of the memory controller in which a group is made for the command; that of
-#                 this shell unless told, so that no limit that holds for it is left
+#   LOGKV_CGROUP  the parent of the new group; by default this shell's group, so that its limits still apply
 set -euo pipefail
 if [ $# -lt 2 ]; then
     sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
@@ -23,7 +21,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# The group that this shell is in, for the memory controller of version 1 or the one tree of version 2.
+# Prints this shell's group: the memory controller's in cgroup v1, or the unified hierarchy's in v2.
 own_group() {
     local version1 version2
     version1=$(awk -F: '$2 ~ /(^|,)memory(,|$)/ {print $3}' /proc/self/cgroup)
@@ -35,7 +33,7 @@ own_group() {
     fi
 }
 
-# Makes a group with the limit, or leaves "group" empty and says why.
+# Creates a group with the limit, or leaves "group" empty and prints the reason.
 make_group() {
     local parent file
     parent=${LOGKV_CGROUP:-$(own_group)}
@@ -45,7 +43,7 @@ make_group() {
     fi
     group=${parent%/}/logkv-$$
     if ! mkdir "$group" 2>/dev/null; then
-        echo "cannot make a group in $parent" >&2
+        echo "cannot create a control group in $parent" >&2
         group=
         return
     fi
@@ -61,13 +59,13 @@ make_group() {
 
 make_group
 if [ -n "$group" ]; then
-    # The shell that joins the group becomes the command.
+    # The inner shell joins the group, then execs the command.
     # shellcheck disable=SC2016 # for the inner shell
     bash -c 'echo $$ >"$0/cgroup.procs" && exec "$@"' "$group" "$@"
 elif [ -d /run/systemd/system ] && systemd-run --scope --quiet true 2>/dev/null; then
     systemd-run --scope --quiet -p MemoryMax="$limit" "$@"
 else
-    # RLIMIT_AS or RLIMIT_DATA would not do: they do not count the page cache, which is the point.
-    echo "Error: no limit can be set here" >&2
+    # RLIMIT_AS or RLIMIT_DATA would not work: they do not count the page cache.
+    echo "Error: cannot set a memory limit; run as root or set LOGKV_CGROUP" >&2
     exit 3
 fi

@@ -15,7 +15,7 @@
     <description>The engine and its peers, side by side in one run.</description>
 
     <properties>
-        <!-- Nobody depends on it. -->
+        <!-- Not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -29,12 +29,16 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- Latencies of every operation in bounded memory, without rounding the tail away. -->
+        <dependency>
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+        </dependency>
+        <!-- Records every latency in bounded memory, without losing the tail. -->
         <dependency>
             <groupId>org.hdrhistogram</groupId>
             <artifactId>HdrHistogram</artifactId>
         </dependency>
-        <!-- Results travel from the measured JVMs to the one that compares, and to files. -->
+        <!-- Passes results from the measured JVMs to the parent, and writes results.json. -->
         <dependency>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
@@ -48,7 +52,7 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- For run.sh's class path; the engine is taken from its own target. -->
+                        <!-- For run.sh's class path, which takes the engine from engine/target. -->
                         <id>copy-libraries</id>
                         <phase>package</phase>
                         <goals>

@@ -1,23 +1,33 @@
 #!/usr/bin/env bash
-# Builds and runs the benchmarks: LogKV and its peers side by side. Needs Linux. See
-# docs/benchmarks.md, and benchmarks/run.sh --help for the options.
+# Builds and starts the benchmark command. Needs Linux. See benchmarks/run.sh --help and docs/benchmarks.md.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 JAVA_HOME=$(sh .mvn/find-jdk25.sh)
 export JAVA_HOME
 
-# The first build fetches some 130 MB of peers. Tests and format belong to verify.
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
-if ! ./mvnw -B -Pbenchmarks -DskipTests -Dmaven.test.skip=true -Dspotless.check.skip=true \
-    -pl benchmarks/peers -am package >"$log" 2>&1 </dev/null; then
-    grep -v '^\[INFO\]' "$log" >&2
-    echo "benchmarks: the build failed, see above" >&2
-    exit 1
-fi
-rm -f "$log"
+# Builds a module and its dependencies, without tests or the format check. Prints only errors.
+build() {
+    local log
+    if ! log=$(./mvnw -B -Pbenchmarks -DskipTests -Dmaven.test.skip=true -Dspotless.check.skip=true \
+        -pl "$1" -am package 2>&1 </dev/null); then
+        grep -v '^\[INFO\]' <<<"$log" >&2
+        echo "benchmarks: the build failed, see above" >&2
+        exit 1
+    fi
+}
 
-# The jar of the engine, for its size is measured too. Serial: this JVM only waits.
+if [ "${1:-}" = micro ]; then
+    shift
+    build benchmarks/micro
+    # JMH needs Unsafe; the engine does not.
+    exec "$JAVA_HOME/bin/java" --sun-misc-unsafe-memory-access=allow \
+        -cp "engine/target/classes:benchmarks/micro/target/classes:benchmarks/micro/target/lib/*" \
+        org.openjdk.jmh.Main -foe true "$@"
+fi
+
+# The first build downloads about 130 MB of other stores.
+build benchmarks/peers
+# The engine's jar is used because the report gives its size. This JVM only waits, hence the serial collector.
 exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC \
     -cp "engine/target/logkv.jar:benchmarks/target/classes:benchmarks/peers/target/classes:benchmarks/target/lib/*:benchmarks/peers/target/lib/*" \
-    dev.logkv.benchmarks.suite.Suite "$@"
+    dev.logkv.benchmarks.Benchmarks "$@"

@@ -1,64 +1,47 @@
 #!/usr/bin/env bash
-# Measures for how long a JVM stands still while one of its threads reads a cold store from a slow device:
-# Standstill, on a file system of its own in a loop device whose reads a control group limits. Needs Linux and
-# root; says so and exits 3 where it cannot make the device. Takes a minute for each engine, and leaves nothing.
+# Runs a command with a throttled disk; used by "benchmarks/run.sh slow-device". Needs Linux and root, and exits
+# with 3 if it cannot set the disk up.
 #
-# Build first: ./mvnw -DskipTests package, with -Pbenchmarks for other engines than LogKV
-# Usage: benchmarks/slow-device.sh [ENGINE...]
-# Environment:
-#   LOGKV_READ_KIB     what the device reads in a second, in KiB; 1024 unless told
-#   LOGKV_ENTRIES      entries of 408 bytes; 500000 unless told
-#   LOGKV_SECONDS      how long each phase reads; 15 unless told
-#   LOGKV_CLASS_PATH   classes of the engines; those of this build unless told
+# Usage: benchmarks/slow-device.sh DIRECTORY KIB_PER_SECOND COMMAND...
+#
+# The disk is the image DIRECTORY/image, created on first use. It is mounted on DIRECTORY/mount only while the
+# command runs, so each command starts with an empty page cache. The read limit applies to a process once it has
+# written its id to the file that LOGKV_THROTTLED_PROCS names.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-JAVA_HOME=$(sh .mvn/find-jdk25.sh)
-rate=$((${LOGKV_READ_KIB:-1024} << 10))
-entries=${LOGKV_ENTRIES:-500000}
-seconds=${LOGKV_SECONDS:-15}
-classes=${LOGKV_CLASS_PATH:-engine/target/classes:benchmarks/target/classes:$(
-    find benchmarks/peers/target -name '*.jar' -o -name classes -type d 2>/dev/null | tr '\n' ':'
-)}
-[ $# -gt 0 ] || set -- logkv
+if [ $# -lt 3 ]; then
+    sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
+    exit 2
+fi
+work=$1
+rate=$(($2 << 10))
+shift 2
 
-work=$(mktemp -d)
 device=
 group=
 clean_up() {
-    mountpoint -q "$work/mount" && umount "$work/mount"
+    if mountpoint -q "$work/mount"; then umount "$work/mount"; fi
     if [ -n "$device" ]; then losetup -d "$device"; fi
-    if [ -n "$group" ]; then rmdir "$group" || echo "cannot remove $group" >&2; fi
-    rm -rf "$work"
+    if [ -d "$group" ]; then rmdir "$group" || echo "cannot remove $group" >&2; fi
 }
 trap clean_up EXIT
 
-mkdir "$work/mount"
-truncate -s 3G "$work/device"
-mkfs.ext4 -q "$work/device"
-device=$(losetup --find --show "$work/device") || exit 3
+if [ ! -e "$work/image" ]; then
+    mkdir "$work/mount"
+    truncate -s 3G "$work/image"
+    mkfs.ext4 -q "$work/image" || exit 3
+fi
+device=$(losetup --find --show "$work/image") || exit 3
 mount "$device" "$work/mount" || exit 3
 number=$(lsblk -dno MAJ:MIN "$device" | tr -d ' ')
 
-# A group whose processes read the device slowly.
 if [ -d /sys/fs/cgroup/blkio ]; then
     group=/sys/fs/cgroup/blkio/logkv-$$
-    mkdir "$group"
+    mkdir "$group" || exit 3
     echo "$number $rate" >"$group/blkio.throttle.read_bps_device" || exit 3
 else
     group=/sys/fs/cgroup/logkv-$$
-    mkdir "$group"
+    mkdir "$group" || exit 3
     echo "$number rbps=$rate" >"$group/io.max" || exit 3
 fi
 
-java=("$JAVA_HOME/bin/java" -Xmx64m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
-    -cp "$classes" dev.logkv.benchmarks.Standstill)
-for engine in "$@"; do
-    "${java[@]}" fill "$engine" "$work/mount/$engine" "$entries"
-    for way in open get scan; do
-        umount "$work/mount" # which empties the page cache
-        mount "$device" "$work/mount"
-        timeout 300 "${java[@]}" "$way" "$engine" "$work/mount/$engine" "$entries" "$seconds" \
-            "$group/cgroup.procs"
-    done
-    rm -rf "$work/mount/$engine"
-done
+LOGKV_THROTTLED_PROCS=$group/cgroup.procs "$@"

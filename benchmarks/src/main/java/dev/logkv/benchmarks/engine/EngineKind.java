@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.engine;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -56,4 +57,17 @@ public interface EngineKind {
 
     /** Opens the store in a directory, which exists, and creates the store when there is none. */
     Engine open(Path directory, Scale scale);
+
+    /** Like {@link #open}, but keeps the engine's periodic background sync if it has one. */
+    default Engine openWithBackgroundSync(Path directory, Scale scale) {
+        return open(directory, scale);
+    }
+
+    /**
+     * Creates a store, loads it, makes it durable and closes it. Needs {@link
+     * Capability#BULK_LOAD}.
+     */
+    default void load(Path directory, BulkEntries entries) throws IOException {
+        throw new UnsupportedOperationException("no bulk loads");
+    }
 }

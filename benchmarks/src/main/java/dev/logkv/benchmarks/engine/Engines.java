@@ -29,13 +29,8 @@ public final class Engines {
             }
         }
         throw new IllegalArgumentException(
-                "engine %s, one of %s"
+                "unknown engine %s; must be one of %s"
                         .formatted(name, all().stream().map(EngineKind::name).toList()));
-    }
-
-    /** Opens LogKV as programs do that set nothing. */
-    public static Engine logkvWithDefaults(Path directory) {
-        return of(LogKV.open(directory), directory);
     }
 
     /** Adapts a LogKV store that is open in a directory. Closing the engine closes the store. */

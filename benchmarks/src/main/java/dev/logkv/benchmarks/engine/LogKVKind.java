@@ -69,4 +69,21 @@ final class LogKVKind implements EngineKind {
                         .build();
         return new LogKVEngine(LogKV.open(directory, options), directory, watch);
     }
+
+    @Override
+    public Engine openWithBackgroundSync(Path directory, Scale scale) {
+        return new LogKVEngine(LogKV.open(directory), directory, watch);
+    }
+
+    @Override
+    public void load(Path directory, BulkEntries entries) {
+        try (LogKV db = LogKV.open(directory)) {
+            db.load(
+                    load -> {
+                        while (entries.next()) {
+                            load.put(entries.key(), entries.value());
+                        }
+                    });
+        }
+    }
 }

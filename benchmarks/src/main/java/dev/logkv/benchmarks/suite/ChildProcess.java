@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.workload.Family;
+import dev.logkv.benchmarks.workload.Jvm;
 import dev.logkv.benchmarks.workload.Measured;
 import dev.logkv.benchmarks.workload.Plan;
 import dev.logkv.benchmarks.workload.Trees;
@@ -19,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class ChildProcess {
 
     private static final long POLL_MILLIS = 20;
+
+    private static final long LAUNCHER_EXIT_SECONDS = 10;
+
+    /** A fill that is slower than this counts as hung, which fails the run. */
+    private static final long FILL_ENTRIES_PER_SECOND_MIN = 1_000;
 
     private static final String LIMITED = "benchmarks/limited.sh";
 
@@ -50,7 +56,7 @@ final class ChildProcess {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        System.out.println("left out: workloads larger than memory, for no limit can be set");
+        System.out.println("skipping the memory-limited workloads: cannot set a memory limit");
         return false;
     }
 
@@ -67,10 +73,23 @@ final class ChildProcess {
     private void kill() {
         Process process = running.get();
         if (process != null) {
+            // A launcher script must outlive its JVM, to unmount disks and remove control groups.
+            process.descendants()
+                    .filter(ChildProcess::isJvm)
+                    .forEach(ProcessHandle::destroyForcibly);
+            if (!isJvm(process.toHandle())) {
+                process.onExit()
+                        .completeOnTimeout(process, LAUNCHER_EXIT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            }
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
             process.onExit().join();
         }
+    }
+
+    private static boolean isJvm(ProcessHandle process) {
+        return process.info().command().orElse("").endsWith("/java");
     }
 
     /** Runs a family on an engine, in a directory that is empty at first and removed at last. */
@@ -116,7 +135,7 @@ final class ChildProcess {
                 if (System.nanoTime() > deadline) {
                     kill();
                     process.waitFor();
-                    return String.format(Locale.ROOT, "not done after %,d s", secondsMax(family));
+                    return String.format(Locale.ROOT, "timed out after %,d s", secondsMax(family));
                 }
             }
         } catch (InterruptedException e) {
@@ -134,6 +153,8 @@ final class ChildProcess {
         Plan plan = request.plan();
         return (long)
                 (300
+                        + family.dataBytes(plan) / Plan.ENTRY_BYTES / FILL_ENTRIES_PER_SECOND_MIN
+                        + 4 * plan.standalone().spanSeconds() * (plan.standalone().spans() + 1)
                         + plan.limitSeconds() * (4 + 2 * family.workloads().size())
                         + plan.restSeconds() * family.workloads().size()
                         + 4 * plan.shapes().cpuSeconds() * family.workloads().size()
@@ -142,45 +163,29 @@ final class ChildProcess {
 
     private List<String> command(
             EngineKind kind, Family family, int step, Path store, Path results) {
-        var command = new ArrayList<String>();
         Plan plan = request.plan();
+        var command = new ArrayList<>(family.launcher(plan, store, step));
         String heap = request.heap();
         if (family.isLimited()) {
-            plan = limited(plan);
-            heap = (plan.memoryLimitBytes() >> 22) + "m"; // a quarter, as limited() says
-            command.add(LIMITED);
-            command.add(Long.toString(plan.memoryLimitBytes() >> 20));
+            // A quarter for caches and buffers, a quarter for the heap, half for the page cache.
+            plan = plan.withMemoryBytes(plan.memoryLimitBytes() / 4);
+            heap = (plan.memoryLimitBytes() >> 22) + "m";
+            command.addAll(List.of(LIMITED, Long.toString(plan.memoryLimitBytes() >> 20)));
         }
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-Xmx" + heap);
-        command.addAll(family.jvmFlags());
-        command.addAll(kind.jvmFlags());
-        command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
-        command.add(Child.class.getName());
-        command.add(kind.name());
-        command.add(family.name());
-        command.add(Integer.toString(step));
-        command.add(Json.LINES.writeValueAsString(plan));
-        command.add(store.toString());
-        command.add(results.toString());
+        var flags = new ArrayList<>(List.of("-Xmx" + heap));
+        flags.addAll(family.jvmFlags());
+        flags.addAll(kind.jvmFlags());
+        command.addAll(
+                Jvm.command(
+                        flags,
+                        Child.class,
+                        kind.name(),
+                        family.name(),
+                        step,
+                        Json.LINES.writeValueAsString(plan),
+                        store,
+                        results));
         return command;
-    }
-
-    /** A quarter for caches and buffers, a quarter for the heap, half for the page cache. */
-    private static Plan limited(Plan plan) {
-        return new Plan(
-                plan.entries(),
-                plan.operations(),
-                plan.seed(),
-                plan.warmUpSeconds(),
-                plan.limitSeconds(),
-                plan.sustainedSeconds(),
-                plan.restSeconds(),
-                plan.memoryLimitBytes() / 4,
-                plan.memoryLimitBytes(),
-                plan.shapes(),
-                plan.workloads());
     }
 
     private static List<Measured> read(Path results) throws IOException {

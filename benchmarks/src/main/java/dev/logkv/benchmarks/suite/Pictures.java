@@ -33,17 +33,20 @@ final class Pictures {
         for (String workload : Families.workloads()) {
             if (OVER_TIME.contains(workload)) {
                 var rate =
-                        new Chart(workload + ": rate over time", "seconds", "operations a second");
+                        new Chart(
+                                workload + ": throughput over time",
+                                "seconds",
+                                "operations per second");
                 draw(rate, workload, Pictures::ratePoints);
                 write(directory, "rate-" + workload, rate, names);
             }
-            var space = new Chart(workload + ": space on disk", "seconds", "MB");
+            var space = new Chart(workload + ": disk space", "seconds", "MB");
             draw(space, workload, m -> scaled(m.space()));
             write(directory, "space-" + workload, space, names);
             var latency =
                     new Chart(
-                            workload + ": latency, longest of all but one in ...",
-                            "one in",
+                            workload + ": latency exceeded by one operation in N",
+                            "N",
                             "microseconds");
             draw(latency.logarithmic(), workload, Pictures::latencyPoints);
             write(directory, "latency-" + workload, latency, names);

@@ -38,30 +38,35 @@ final class Report {
         Files.createDirectories(output);
         Map<String, String> machine = Machine.describe(request.directory());
         var page = new Markdown();
-        page.title("A run of the benchmarks");
+        page.title("Benchmark report");
         head(page, machine);
-        page.section("Operations a second, in thousands");
-        page.paragraph(
-                "Medians of the rounds. \"-\": the engine has no such operation, or was not asked.");
+        page.section("Throughput, thousands of operations per second");
+        page.paragraph("Medians over the rounds. \"-\": not supported by the engine, or not run.");
         page.table(perEngine(this::rateCell));
         page.paragraph(
-                "\\* the time was up after fewer operations than another engine did.  \n\\*\\* the time was"
-                        + " up before the store had all of its entries: it is smaller, and this no fair"
-                        + " comparison. \"filled\" among the figures below says how much it holds.");
-        page.section("LogKV's rate divided by the peer's");
+                "\\* The time limit ended the workload after fewer operations than another"
+                        + " engine completed.  \n\\*\\* Not comparable: the time limit ended the"
+                        + " fill, so the store is smaller. The metric \"filled\" gives the fraction"
+                        + " of entries that it holds.");
+        page.section("LogKV's throughput divided by each engine's");
         page.table(perEngine(this::ratioCell));
-        page.section("Against the targets");
-        page.paragraph("Reached of target; bold where it is missed.");
+        page.section("Targets");
+        page.paragraph("Each cell reads \"result of target\". Bold results miss the target.");
         Targets targets = new Targets(results);
         page.table(targets.ratios());
         page.table(targets.limits(logkvJarBytes()));
-        page.section("Latencies, microseconds: p50 / p99 / p99.9 / longest");
-        page.paragraph("Of scans, for 64 entries at a time.");
+        page.section("Latency, microseconds: p50 / p99 / p99.9 / max");
+        page.paragraph("Full scans are timed per 64 entries.");
         page.table(perEngine(this::latencyCell));
         new ShapeTable(results, request.plan().shapes(), request.engines()).addTo(page);
-        page.section("What else was measured");
+        page.section("Other metrics");
+        page.paragraph(
+                "\"disk / live\" is space amplification (\"most\": at its peak), and \"written /"
+                        + " put\" is write amplification. \"settle s\" is the time from the last"
+                        + " write until background work ends. \"less the machine's\" excludes pauses"
+                        + " of the whole machine.");
         page.table(figures());
-        page.section("Pictures");
+        page.section("Charts");
         for (String picture : new Pictures(request, results).write(output)) {
             page.paragraph("![%s](%s)".formatted(picture, picture));
         }
@@ -74,20 +79,23 @@ final class Report {
         page.paragraph(
                 String.format(
                         Locale.ROOT,
-                        "%,d entries, %,d operations, %d rounds, seed %d; %,.0f s in all. Workloads"
-                                + " end after %,.0f s, fills after six times that.",
+                        "Entries: %,d. Operations: %,d. Rounds: %d. Seed: %d. Total time: %,.0f s."
+                                + " Time limit per workload: %,.0f s. Time limit per fill: %s.",
                         request.plan().entries(),
                         request.plan().operations(),
                         request.rounds(),
                         request.plan().seed(),
                         seconds,
-                        request.plan().limitSeconds()));
+                        request.plan().limitSeconds(),
+                        request.plan().fillSeconds() > 0
+                                ? number(request.plan().fillSeconds()) + " s"
+                                : "none"));
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("machine", ""));
         machine.forEach((name, value) -> rows.add(List.of(name, value)));
         page.table(rows);
         if (!results.failures().isEmpty()) {
-            page.section("Failed");
+            page.section("Failures");
             results.failures().forEach(failure -> page.paragraph("* " + failure));
         }
     }
@@ -158,7 +166,7 @@ final class Report {
 
     private List<List<String>> figures() {
         var rows = new ArrayList<List<String>>();
-        var head = new ArrayList<String>(List.of("workload", "figure"));
+        var head = new ArrayList<String>(List.of("workload", "metric"));
         request.engines().forEach(kind -> head.add(kind.title()));
         rows.add(head);
         for (String workload : Families.workloads()) {
@@ -184,7 +192,7 @@ final class Report {
     private void engines(Markdown page) {
         page.section("Engines");
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("engine", "jar", "its KiB", "with dependencies", "flags of the JVM"));
+        rows.add(List.of("engine", "jar", "KiB", "KiB with dependencies", "JVM flags"));
         for (EngineKind kind : request.engines()) {
             rows.add(
                     List.of(
@@ -198,14 +206,14 @@ final class Report {
         }
         page.table(rows);
         var settings = new ArrayList<List<String>>();
-        settings.add(List.of("engine", "setting", "why"));
+        settings.add(List.of("engine", "setting", "reason"));
         for (EngineKind kind : request.engines()) {
             for (Setting setting : kind.settings()) {
                 settings.add(List.of(kind.title(), setting.name(), setting.reason()));
             }
         }
         page.table(settings);
-        page.paragraph("All with a heap of at most %s.".formatted(request.heap()));
+        page.paragraph("Maximum heap of each JVM: %s.".formatted(request.heap()));
     }
 
     private long logkvJarBytes() {

@@ -1,6 +1,7 @@
 package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.workload.Measured;
+import dev.logkv.benchmarks.workload.Samples;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,11 +69,7 @@ final class Results {
         if (rounds.isEmpty()) {
             return OptionalDouble.empty();
         }
-        double[] sorted = rounds.stream().mapToDouble(figure).sorted().toArray();
-        int middle = sorted.length / 2;
         return OptionalDouble.of(
-                sorted.length % 2 == 1
-                        ? sorted[middle]
-                        : (sorted[middle - 1] + sorted[middle]) / 2);
+                Samples.median(rounds.stream().map(figure::applyAsDouble).toList()));
     }
 }

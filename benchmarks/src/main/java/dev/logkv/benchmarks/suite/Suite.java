@@ -5,8 +5,10 @@ import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.workload.ApplicationShapes;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
+import dev.logkv.benchmarks.workload.Measured;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,25 +19,27 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The benchmark suite: each engine in a JVM of its own for each family of workloads, the engines in
- * turn, and all that again for each round. Started by {@code benchmarks/run.sh}, from the root of
- * the project. Exit code 1 when an engine gave a wrong answer or did not end, 2 when the command
- * line is not understood or the disk is too small.
+ * Runs the requested workloads. Each round runs every family on every engine in turn, each in a new
+ * JVM. The working directory must be the repository root, where the launcher scripts are found.
  */
 public final class Suite {
 
     private static final long SPARE_BYTES = 1L << 30;
     private static final long STOP_SECONDS_MAX = 30;
 
+    private static final int SUMMARY_LINES_MAX = 100;
+
     private final Request request;
+    private final PrintWriter out;
     private final List<Family> families;
     private final Results results = new Results();
 
     /** Nothing is started any more, and what was is gone. */
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private Suite(Request request) {
+    private Suite(Request request, PrintWriter out) {
         this.request = request;
+        this.out = out;
         this.families =
                 Families.all().stream()
                         .filter(
@@ -46,21 +50,25 @@ public final class Suite {
                         .toList();
     }
 
-    /** Runs what the command line asks for. */
-    public static void main(String[] args) throws IOException {
-        if (args.length == 0 || args[0].equals("--help")) {
-            System.out.println(Request.usage());
-            System.exit(args.length == 0 ? 2 : 0);
+    /**
+     * Runs a request, prints its progress and summary, and writes its report.
+     *
+     * @return the failures: wrong results, crashes and timeouts
+     * @throws IllegalArgumentException if there is nothing to run or too little disk space
+     */
+    public static List<String> run(Request request, PrintWriter out) throws IOException {
+        Suite suite = new Suite(request, out);
+        if (suite.families.stream()
+                .noneMatch(
+                        family ->
+                                request.engines().stream()
+                                        .anyMatch(kind -> takesPart(kind, family)))) {
+            throw new IllegalArgumentException(
+                    "none of the selected engines can run the selected workloads");
         }
-        try {
-            Suite suite = new Suite(Request.parse(List.of(args)));
-            suite.checkSpace();
-            suite.run();
-            System.exit(suite.results.failures().isEmpty() ? 0 : 1);
-        } catch (IllegalArgumentException e) {
-            System.err.println(e.getMessage());
-            System.exit(2);
-        }
+        suite.checkSpace();
+        suite.run();
+        return suite.results.failures();
     }
 
     private void checkSpace() throws IOException {
@@ -74,14 +82,14 @@ public final class Suite {
         try {
             Files.createDirectories(request.directory());
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot make the --directory: " + e, e);
+            throw new IllegalArgumentException("cannot create --directory: " + e, e);
         }
         long free = Files.getFileStore(request.directory()).getUsableSpace();
         if (free < needed) {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "%s has %,d MB free, and this needs %,d MB: choose another --directory, or fewer --entries",
+                            "%s has %,d MB free, but the run needs %,d MB; use another --directory or fewer --entries",
                             request.directory(),
                             free / 1_000_000,
                             needed / 1_000_000));
@@ -97,8 +105,14 @@ public final class Suite {
         } finally {
             ended.countDown();
         }
-        results.failures().forEach(failure -> System.err.println("FAILED: " + failure));
-        System.out.println("report: " + request.output().resolve("report.md"));
+        String summary = new Summary(request.engines(), results).toString();
+        Files.createDirectories(request.output());
+        Files.writeString(request.output().resolve("summary.md"), summary);
+        if (summary.lines().count() <= SUMMARY_LINES_MAX) {
+            out.print("\n" + summary);
+        }
+        out.println("summary: " + request.output().resolve("summary.md"));
+        out.println("report: " + request.output().resolve("report.md"));
     }
 
     private void runAll(ChildProcess child) throws IOException {
@@ -129,9 +143,8 @@ public final class Suite {
 
     private void run(ChildProcess child, int round, Family family, EngineKind kind)
             throws IOException {
-        System.out.printf(
-                Locale.ROOT, "round %d  %-12s %-14s", round + 1, family.name(), kind.title());
-        System.out.flush();
+        out.printf(Locale.ROOT, "round %d  %-14s %-14s", round + 1, family.name(), kind.title());
+        out.flush();
         long began = System.nanoTime();
         ChildProcess.Outcome outcome = child.run(kind, family);
         outcome.measured().forEach(measured -> results.add(kind.name(), measured));
@@ -139,11 +152,15 @@ public final class Suite {
         if (failure != null) {
             results.fail(kind.name(), family.name(), round, failure);
         }
-        System.out.printf(
+        boolean incomplete =
+                outcome.measured().stream().anyMatch(m -> m.figures().containsKey(Measured.FILLED));
+        out.printf(
                 Locale.ROOT,
-                "%8.1f s%s\n",
+                "%8.1f s%s%s\n",
                 (System.nanoTime() - began) / 1e9,
+                incomplete ? "  INCOMPLETE FILL: not comparable" : "",
                 failure == null ? "" : "  FAILED: " + failure);
+        out.flush();
     }
 
     /** When this JVM ends, however that comes. */
@@ -151,7 +168,7 @@ public final class Suite {
         child.stop();
         try {
             if (!ended.await(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-                System.err.println("the run does not stop");
+                System.err.println("the run did not stop in time; deleting its stores anyway");
             }
             Trees.delete(work);
         } catch (InterruptedException e) {

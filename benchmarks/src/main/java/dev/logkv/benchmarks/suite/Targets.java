@@ -122,7 +122,7 @@ final class Targets {
     /** Returns the lines of a table of the limits that do not depend on a peer. */
     List<List<String>> limits(long jarBytes) {
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("limit", "reached, at most"));
+        rows.add(List.of("metric", "result of upper limit"));
         for (Limit limit : LIMITS) {
             OptionalDouble figure = results.figure(LOGKV, limit.workload, limit.figure);
             if (figure.isPresent()) {

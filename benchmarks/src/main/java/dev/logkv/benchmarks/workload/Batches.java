@@ -32,23 +32,22 @@ final class Batches implements Family {
         try (Subject subject = Subject.open(session, true, Plan.VALUE_BYTES, entries)) {
             session.fill(
                     "batch-100", subject, entries, (_, meter) -> fill(subject, entries, meter));
-            Meter unlimited = new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-            subject.read(Math.min(entries, 100_000), session.plan().seed(), unlimited);
+            subject.read(Math.min(entries, 100_000), session.plan().seed(), Meter.unlimited());
         }
     }
 
     private static void fill(Subject subject, int entries, Meter meter) {
         boolean goesOn = true;
         int entry = 0;
-        while (entry + SIZE <= entries && goesOn) {
+        while (entry < entries && goesOn) {
             var keys = new ArrayList<byte[]>(SIZE);
             var values = new ArrayList<byte[]>(SIZE);
-            for (int i = 0; i < SIZE; i++, entry++) {
+            for (int i = 0; i < SIZE && entry < entries; i++, entry++) {
                 keys.add(subject.keys().key(entry));
                 values.add(subject.values().value(entry, (byte) 0));
             }
             subject.engine().write(keys, values);
-            goesOn = meter.lap(SIZE);
+            goesOn = meter.lap(keys.size());
         }
         subject.model().setCount(entry);
     }

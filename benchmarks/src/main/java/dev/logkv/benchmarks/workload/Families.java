@@ -1,11 +1,13 @@
 package dev.logkv.benchmarks.workload;
 
 import java.util.List;
+import java.util.stream.Stream;
 
-/** All families, in the order of the tables. */
+/** The registry of workload families, in report order. */
 public final class Families {
 
-    private static final List<Family> ALL =
+    /** The families that {@code --workloads all} selects. */
+    private static final List<Family> SUITE =
             List.of(
                     new SequentialFill(),
                     new PointsAndScans(),
@@ -14,6 +16,9 @@ public final class Families {
                     new SyncedPuts(),
                     new Transactions(),
                     new Deletes(),
+                    new Tombstones(),
+                    new OneThread(),
+                    new Lifecycle("lifecycle", false),
                     new ApplicationShapes(),
                     new LargeValues("1k", 1 << 10, 1, 4),
                     new LargeValues("4k", 4 << 10, 3, 40),
@@ -22,6 +27,23 @@ public final class Families {
                     new ResidentMemory(),
                     new SustainedOverwrite(),
                     new LargerThanMemory());
+
+    /** The families that need their own sizes or tools, and run only when they are named. */
+    private static final List<Family> STANDALONE =
+            List.of(
+                    new Lifecycle("limited-lifecycle", true),
+                    new Copies(),
+                    new BulkLoad("load-sorted", true, false),
+                    new BulkLoad("load-random", false, false),
+                    new BulkLoad("load-puts", false, true),
+                    new FeedCost(),
+                    new GetAll(),
+                    new ManyStores(),
+                    new SlowDevice(),
+                    new SystemCalls());
+
+    private static final List<Family> ALL =
+            Stream.concat(SUITE.stream(), STANDALONE.stream()).toList();
 
     private Families() {}
 
@@ -35,11 +57,29 @@ public final class Families {
         return ALL.stream()
                 .filter(family -> family.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("family " + name));
+                .orElseThrow(() -> new IllegalArgumentException("unknown family " + name));
     }
 
     /** Returns the names of all workloads. */
     public static List<String> workloads() {
         return ALL.stream().flatMap(family -> family.workloads().stream()).toList();
+    }
+
+    /** Returns the workloads that a name stands for: one workload, a family, or "all". */
+    public static List<String> expand(String name) {
+        if (workloads().contains(name)) {
+            return List.of(name);
+        }
+        List<String> workloads =
+                (name.equals("all")
+                                ? SUITE.stream()
+                                : ALL.stream().filter(f -> f.name().equals(name)))
+                        .flatMap(family -> family.workloads().stream())
+                        .toList();
+        if (workloads.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "unknown workload " + name + "; see benchmarks/run.sh --help for the names");
+        }
+        return workloads;
     }
 }

@@ -1,6 +1,8 @@
 package dev.logkv.benchmarks.workload;
 
 import dev.logkv.benchmarks.engine.Capability;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +41,11 @@ public interface Family {
         return false;
     }
 
+    /** Returns the command that a step's JVM runs under, such as a tracer; empty for none. */
+    default List<String> launcher(Plan plan, Path directory, int step) {
+        return List.of();
+    }
+
     /** Returns flags for the JVM of every engine. */
     default List<String> jvmFlags() {
         return List.of();
@@ -55,5 +62,5 @@ public interface Family {
     }
 
     /** Does the work of a step. */
-    void run(Session session, int step);
+    void run(Session session, int step) throws IOException;
 }

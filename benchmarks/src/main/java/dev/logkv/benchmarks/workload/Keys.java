@@ -22,7 +22,11 @@ record Keys(boolean scattered) {
 
     /** Returns the key of an entry in a new array: an engine may keep the array it is given. */
     byte[] key(long entry) {
-        byte[] key = new byte[BYTES];
+        return key(entry, new byte[BYTES]);
+    }
+
+    /** Writes the key of an entry into an array, and returns that array. */
+    byte[] key(long entry, byte[] key) {
         LONG.set(key, 0, prefix(entry));
         LONG.set(key, Long.BYTES, entry);
         return key;
@@ -47,7 +51,8 @@ record Keys(boolean scattered) {
         return (long) LONG.get(key, 0);
     }
 
-    private long prefix(long entry) {
+    /** Returns the first eight bytes of an entry's key. */
+    long prefix(long entry) {
         return scattered ? Mix.of(entry) : entry;
     }
 }

@@ -75,8 +75,7 @@ record LargeValues(String prefix, int valueBytes, int numerator, int denominator
                     count * entryBytes,
                     (count + puts[0]) * entryBytes,
                     Map.of("disk / live, most", space.mostBytes() / (count * entryBytes)));
-            Meter unlimited = new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-            subject.read(Math.min(count, 10_000), plan.seed() + 2, unlimited);
+            subject.read(Math.min(count, 10_000), plan.seed() + 2, Meter.unlimited());
         }
     }
 }

@@ -46,17 +46,10 @@ public final class MachinePauses implements AutoCloseable {
 
     private static Watcher start(int processor) throws IOException {
         Path output = Files.createTempFile("pauses", ".txt");
+        var command = new ArrayList<>(List.of("taskset", "-c", String.valueOf(processor)));
+        command.addAll(Jvm.command(List.of("-Xmx16m", "-XX:+UseSerialGC"), MachinePauses.class));
         Process process =
-                new ProcessBuilder(
-                                "taskset",
-                                "-c",
-                                String.valueOf(processor),
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx16m",
-                                "-XX:+UseSerialGC",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                MachinePauses.class.getName())
+                new ProcessBuilder(command)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .redirectOutput(output.toFile())
                         .start();

@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.workload;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What one workload showed on one engine in one run.
@@ -38,12 +39,27 @@ public record Measured(
 
     /** Makes one that has nothing but figures. */
     public static Measured figures(String workload, Map<String, Double> figures) {
-        return new Measured(workload, 0, 0, Map.of(), figures, List.of(), 0, List.of(), List.of());
+        return total(workload, 0, 0, figures);
+    }
+
+    /** Creates a result whose operations were timed as a whole, so it has no latencies. */
+    static Measured total(
+            String workload, long operations, double seconds, Map<String, Double> figures) {
+        return new Measured(
+                workload,
+                operations,
+                seconds,
+                Map.of(),
+                figures,
+                List.of(),
+                0,
+                List.of(),
+                List.of());
     }
 
     /** Returns this with other figures beside those it has. */
     public Measured with(Map<String, Double> more, List<double[]> spaceOverTime) {
-        var all = new java.util.TreeMap<>(figures);
+        var all = new TreeMap<>(figures);
         all.putAll(more);
         return new Measured(
                 workload,

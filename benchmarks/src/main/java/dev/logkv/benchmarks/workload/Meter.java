@@ -39,6 +39,11 @@ final class Meter {
         this.sliceEnd = begin + sliceNanos;
     }
 
+    /** Returns a meter without a time limit, for work whose timing is not reported. */
+    static Meter unlimited() {
+        return new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
+    }
+
     /** Takes note of an operation that has just ended; false when the time is up. */
     boolean lap() {
         return lap(1);

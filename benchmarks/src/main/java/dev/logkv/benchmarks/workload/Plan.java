@@ -3,22 +3,23 @@ package dev.logkv.benchmarks.workload;
 import java.util.List;
 
 /**
- * What a run is to do. Travels to the measured JVM as JSON.
+ * The parameters of a run. Passed to each measured JVM as JSON.
  *
- * @param entries how many entries a store gets; families with other values take their share
- * @param operations how many reads or mixed operations a workload does
- * @param seed what keys, values and picks follow from
- * @param warmUpSeconds how long a workload that only reads, or its reads, are done before it is
- *     measured
- * @param limitSeconds how long one workload may take; six times that to fill a store
- * @param sustainedSeconds how long the sustained overwrite goes on
- * @param restSeconds how long a store that has nothing to do any more is left alone before its
- *     space is measured: some of it may be kept for a while, in case writers come back
- * @param memoryBytes what caches and buffers of an engine may take
- * @param memoryLimitBytes what a process may take, page cache included, in the workloads that are
- *     larger than memory
+ * @param entries the number of entries in a store; families with larger values use a fraction
+ * @param operations the number of operations of a read or mixed workload
+ * @param seed the seed of values and random choices
+ * @param warmUpSeconds the warm-up time of each workload that has one
+ * @param limitSeconds the time limit of a workload; overwrites and deletes get six times as long
+ * @param fillSeconds the time limit of a fill, or 0 to run every fill to completion
+ * @param sustainedSeconds the duration of the sustained overwrite
+ * @param restSeconds how long a store stays idle before its disk space is measured, because an
+ *     engine may reclaim space with a delay
+ * @param memoryBytes the budget for an engine's caches and buffers
+ * @param memoryLimitBytes the process's memory limit, including the page cache, in the workloads
+ *     that are larger than memory
  * @param shapes the sizes of the application shapes
- * @param workloads which ones are measured
+ * @param standalone the parameters of the workloads that have their own subcommand
+ * @param workloads the workloads to report
  */
 public record Plan(
         int entries,
@@ -26,20 +27,38 @@ public record Plan(
         long seed,
         double warmUpSeconds,
         double limitSeconds,
+        double fillSeconds,
         double sustainedSeconds,
         double restSeconds,
         long memoryBytes,
         long memoryLimitBytes,
         ShapePlan shapes,
+        StandalonePlan standalone,
         List<String> workloads) {
 
-    /** The bytes of a value unless a workload has others. */
+    /** The default value size. */
     public static final int VALUE_BYTES = 100;
 
-    /** The bytes of an entry unless a workload has others. */
+    /** The default size of a key and its value. */
     public static final int ENTRY_BYTES = Keys.BYTES + VALUE_BYTES;
 
-    static final int FILL_FACTOR = 6;
+    /** Returns this plan with a different budget for caches and buffers. */
+    public Plan withMemoryBytes(long bytes) {
+        return new Plan(
+                entries,
+                operations,
+                seed,
+                warmUpSeconds,
+                limitSeconds,
+                fillSeconds,
+                sustainedSeconds,
+                restSeconds,
+                bytes,
+                memoryLimitBytes,
+                shapes,
+                standalone,
+                workloads);
+    }
 
     boolean wants(String workload) {
         return workloads.contains(workload);

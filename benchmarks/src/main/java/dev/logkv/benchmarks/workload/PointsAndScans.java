@@ -86,7 +86,6 @@ final class PointsAndScans implements Family {
                 (_, m) -> puts[0] = subject.overwrite(plan.entries(), plan.seed() + 1, m));
         long put = live + puts[0] * Plan.ENTRY_BYTES;
         session.reportCost("cost after overwrite", subject.engine(), live, put, Map.of());
-        Meter unlimited = new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-        subject.read(Math.min(plan.operations(), 100_000), plan.seed() + 2, unlimited);
+        subject.read(Math.min(plan.operations(), 100_000), plan.seed() + 2, Meter.unlimited());
     }
 }

@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.workload;
 
-import dev.logkv.benchmarks.ProcessFigures;
 import java.util.List;
 import java.util.Map;
 
@@ -10,8 +9,6 @@ import java.util.Map;
  * two bytes an entry, is there before.
  */
 final class ResidentMemory implements Family {
-
-    private static final int COLLECTIONS = 3;
 
     @Override
     public String name() {
@@ -39,8 +36,7 @@ final class ResidentMemory implements Family {
             var subject = new Subject(engine, new Keys(true), values, model);
             session.fill("memory-load", subject, entries);
             session.settle(engine);
-            Meter unlimited = new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-            subject.read(Math.min(entries, plan.operations()), plan.seed(), unlimited);
+            subject.read(Math.min(entries, plan.operations()), plan.seed(), Meter.unlimited());
             double grown = resident() - before;
             session.report(
                     Measured.figures(
@@ -54,9 +50,6 @@ final class ResidentMemory implements Family {
     }
 
     private static long resident() {
-        for (int i = 0; i < COLLECTIONS; i++) {
-            System.gc();
-        }
-        return ProcessFigures.now().anonymousBytes();
+        return ProcessFigures.afterGarbageCollection().anonymousBytes();
     }
 }

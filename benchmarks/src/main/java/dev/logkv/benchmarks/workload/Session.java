@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.workload;
 
-import dev.logkv.benchmarks.ProcessFigures;
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EngineKind;
@@ -21,8 +20,11 @@ public final class Session {
 
     private static final long SLICE_NANOS = 100_000_000;
 
-    /** What a store has to hold of its entries to count as filled. */
-    private static final double WHOLE = 0.99;
+    /** A time limit that is never reached. */
+    static final double UNLIMITED_SECONDS = 1e9;
+
+    /** Overwrites and deletes get this multiple of a workload's time limit. */
+    private static final int PREPARE_FACTOR = 6;
 
     private final EngineKind kind;
     private final Path directory;
@@ -79,7 +81,8 @@ public final class Session {
 
     /** Fills an empty store in some other way. */
     void fill(String workload, Subject subject, int entries, Loop loop) {
-        Measured measured = timed(workload, 1, plan.limitSeconds() * Plan.FILL_FACTOR, loop);
+        double limit = plan.fillSeconds() > 0 ? plan.fillSeconds() : UNLIMITED_SECONDS;
+        Measured measured = timed(workload, 1, limit, loop);
         filled = (double) subject.model().count() / entries;
         report(measured);
     }
@@ -117,7 +120,7 @@ public final class Session {
 
     /** Measures what later workloads rely on: it is done also if it is not wanted itself. */
     void prepare(String workload, Loop loop) {
-        report(timed(workload, 1, plan.limitSeconds() * Plan.FILL_FACTOR, loop));
+        report(timed(workload, 1, plan.limitSeconds() * PREPARE_FACTOR, loop));
     }
 
     /** Runs loops, one on each thread, until they end or the time is up. */
@@ -157,9 +160,14 @@ public final class Session {
             return;
         }
         results.accept(
-                filled < WHOLE
+                filled < 1
                         ? measured.with(Map.of(Measured.FILLED, filled), measured.space())
                         : measured);
+    }
+
+    /** Reports a workload that has no rate. */
+    void report(String workload, Map<String, Double> figures) {
+        report(Measured.figures(workload, figures));
     }
 
     /** Waits until the engine is at rest, and returns the seconds that it took. */
@@ -171,7 +179,15 @@ public final class Session {
 
     /** Leaves the store alone, so that it gives back what it keeps for a while. */
     void rest() {
-        long end = System.nanoTime() + (long) (plan.restSeconds() * 1e9);
+        sleep(plan.restSeconds());
+    }
+
+    static double millisSince(long nanoTime) {
+        return (System.nanoTime() - nanoTime) / 1e6;
+    }
+
+    static void sleep(double seconds) {
+        long end = System.nanoTime() + (long) (seconds * 1e9);
         for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }

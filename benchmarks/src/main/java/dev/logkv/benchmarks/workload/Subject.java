@@ -3,6 +3,7 @@ package dev.logkv.benchmarks.workload;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EntryCursor;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,24 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
                 new Keys(scattered),
                 new Values(valueBytes, session.plan().seed()),
                 new Model(capacity));
+    }
+
+    /** Wraps an open store that has the plan's number of default-sized entries in random order. */
+    static Subject of(Engine engine, Plan plan) {
+        return of(engine, Plan.VALUE_BYTES, plan.entries(), plan.seed());
+    }
+
+    static Subject of(Engine engine, int valueBytes, int capacity, long seed) {
+        return new Subject(
+                engine, new Keys(true), new Values(valueBytes, seed), new Model(capacity));
+    }
+
+    /** Fails the run if a count is wrong. */
+    static void expect(String what, long expected, long actual) {
+        if (actual != expected) {
+            throw new IllegalStateException(
+                    String.format(Locale.ROOT, "%s: %,d; expected %,d", what, actual, expected));
+        }
     }
 
     /** Puts entries from 0 on that are not there yet, as many as the time allows. */
@@ -110,15 +129,7 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
     }
 
     private byte[] get(long entry) {
-        byte[] value = engine.get(keys.key(entry));
-        if (value == null) {
-            throw new IllegalStateException(String.format(Locale.ROOT, "entry %,d is lost", entry));
-        }
-        if (!values.isValueOf(entry, value)) {
-            throw new IllegalStateException(
-                    String.format(Locale.ROOT, "wrong value of entry %,d", entry));
-        }
-        return value;
+        return values.check(entry, engine.get(keys.key(entry)));
     }
 
     /**
@@ -127,6 +138,11 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
      * @param every only entries whose number it divides are there
      */
     void scan(boolean reversed, int every, Meter meter) {
+        scan(reversed, entry -> entry % every == 0, meter);
+    }
+
+    /** Scans a store in which exactly the entries that match a predicate are live. */
+    void scan(boolean reversed, LongPredicate live, Meter meter) {
         long count = 0;
         long numbers = 0;
         long generations = 0;
@@ -150,17 +166,19 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
             }
             meter.lap(pending);
         }
-        checkSums(every, count, numbers, generations);
+        checkSums(live, count, numbers, generations);
     }
 
-    private void checkSums(int every, long count, long numbers, long generations) {
+    private void checkSums(LongPredicate live, long count, long numbers, long generations) {
         long expectedCount = 0;
         long expectedNumbers = 0;
         long expectedGenerations = 0;
-        for (long entry = 0; entry < model.count(); entry += every) {
-            expectedCount++;
-            expectedNumbers += entry;
-            expectedGenerations += (byte) model.generation(entry);
+        for (long entry = 0; entry < model.count(); entry++) {
+            if (live.test(entry)) {
+                expectedCount++;
+                expectedNumbers += entry;
+                expectedGenerations += (byte) model.generation(entry);
+            }
         }
         if (count != expectedCount
                 || numbers != expectedNumbers

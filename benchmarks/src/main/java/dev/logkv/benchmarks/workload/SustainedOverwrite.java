@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.workload;
 
-import dev.logkv.benchmarks.ProcessFigures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +53,7 @@ final class SustainedOverwrite implements Family {
             session.rest();
             Disk.sync(session.directory());
             double written = ProcessFigures.now().writtenBytes() - writtenBefore;
-            Meter unlimited = new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-            subject.read(Math.min(entries, 100_000), plan.seed() + 2, unlimited);
+            subject.read(Math.min(entries, 100_000), plan.seed() + 2, Meter.unlimited());
             double longest = measured.micros().getOrDefault("max", 0.0);
             session.report(
                     measured.with(

@@ -4,7 +4,6 @@ import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Scale;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /** Puts that are on the device when they return, by 1, 2 and 8 threads. */
@@ -72,11 +71,7 @@ final class SyncedPuts implements Family {
                 for (int thread = 0; thread < threads; thread++) {
                     for (long i = 0; i < done[thread]; i++) {
                         long entry = first + thread * stride + i;
-                        byte[] value = engine.get(keys.key(entry));
-                        if (value == null || !values.isValueOf(entry, value)) {
-                            throw new IllegalStateException(
-                                    String.format(Locale.ROOT, "entry %,d is lost", entry));
-                        }
+                        values.check(entry, engine.get(keys.key(entry)));
                     }
                 }
                 base += threads * stride;

@@ -4,12 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Directories with all that is in them. */
 public final class Trees {
 
     private Trees() {}
+
+    /** Returns the regular files in a directory and its subdirectories. */
+    static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return paths.filter(Files::isRegularFile).toList();
+        }
+    }
 
     /** Deletes a directory recursively, if it exists. */
     public static void delete(Path directory) throws IOException {

@@ -4,7 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Values that follow from the number of an entry and a generation: both in clear, then bytes that
@@ -41,7 +43,11 @@ final class Values {
 
     /** Returns the value of an entry in a generation, in a new array. */
     byte[] value(long entry, byte generation) {
-        byte[] value = new byte[bytes];
+        return value(entry, generation, new byte[bytes]);
+    }
+
+    /** Writes the value of an entry in a generation into an array, and returns that array. */
+    byte[] value(long entry, byte generation, byte[] value) {
         LONG.set(value, 0, entry);
         value[Long.BYTES] = generation;
         System.arraycopy(pool, place(entry, generation), value, HEADER_BYTES, bytes - HEADER_BYTES);
@@ -55,6 +61,18 @@ final class Values {
         }
         int place = place(entry, generationOf(value));
         return Arrays.equals(value, HEADER_BYTES, bytes, pool, place, place + bytes - HEADER_BYTES);
+    }
+
+    /** Returns a result of a get if it is an intact value of the entry, and throws otherwise. */
+    byte[] check(long entry, byte @Nullable [] value) {
+        if (value == null) {
+            throw new IllegalStateException(String.format(Locale.ROOT, "entry %,d is lost", entry));
+        }
+        if (!isValueOf(entry, value)) {
+            throw new IllegalStateException(
+                    String.format(Locale.ROOT, "wrong value of entry %,d", entry));
+        }
+        return value;
     }
 
     /** Returns the generation that a value names. */

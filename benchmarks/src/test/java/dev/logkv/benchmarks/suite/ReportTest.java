@@ -1,16 +1,16 @@
 package dev.logkv.benchmarks.suite;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.logkv.benchmarks.shape.Shapes;
+import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.workload.ApplicationShapes;
 import dev.logkv.benchmarks.workload.Measured;
+import dev.logkv.benchmarks.workload.ShapePlan;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
+import static org.assertj.core.api.Assertions.assertThat;
 
 class ReportTest {
 
@@ -50,26 +50,47 @@ class ReportTest {
 
     @Test
     void shapes_cutRunShowsItsSteps_missingShapeShowsDashes() {
-        Request request =
-                Request.parse(
-                        List.of(
-                                "--engines",
-                                "logkv,limit",
-                                "--workloads",
-                                "shapes",
-                                "--steps",
-                                "10,5000"));
         addShape("logkv", "queue", 2.5, 5_000);
         addShape("logkv", "take-first", 3, 5_000);
         addShape("limit", "queue", 400, 1_280);
 
-        var table = new ShapeTable(results, request.plan().shapes(), request.engines());
+        var table = new ShapeTable(results, new ShapePlan(10, 5_000, 20), Engines.all());
 
-        assertThat(request.plan().workloads()).isEqualTo(Shapes.names());
         assertThat(table.rows().subList(1, table.rows().size()))
                 .containsExactly(
                         List.of("queue", "2.00", "2.50", "1.25", "2.00", "400 (1,280)", "200"),
                         List.of("take-first", "2.00", "3.00", "1.50", "-", "-", "-"));
+    }
+
+    @Test
+    void summary_threeRounds_hasMediansRangesAndRatios() {
+        for (long rate : new long[] {400, 900, 600}) {
+            add("logkv", "fillrandom", rate);
+            add("limit", "fillrandom", rate == 900 ? 100 : 200);
+        }
+
+        List<List<String>> rows = new Summary(Engines.all(), results).rates();
+
+        assertThat(rows.subList(1, rows.size()))
+                .containsExactly(
+                        List.of("fillrandom", "LogKV", "3", "600 (400 to 900)", ""),
+                        List.of(
+                                "fillrandom",
+                                "limit",
+                                "3",
+                                "200 (100 to 200)",
+                                "3.00 (2.00 to 9.00)"));
+    }
+
+    @Test
+    void summary_incompleteFill_withholdsTheRatio() {
+        add("logkv", "readrandom", 600);
+        results.add(
+                "limit",
+                measured("readrandom", 200).with(Map.of(Measured.FILLED, 0.999), List.of()));
+
+        assertThat(new Summary(Engines.all(), results).rates().getLast())
+                .endsWith("200, INCOMPLETE FILL", "not comparable");
     }
 
     private void addShape(String engine, String shape, double largeMicros, double largeSteps) {

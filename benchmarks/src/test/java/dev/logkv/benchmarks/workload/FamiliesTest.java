@@ -1,78 +1,130 @@
 package dev.logkv.benchmarks.workload;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Every workload, very small, on LogKV in this JVM; so that a long run does not fail at its end.
- */
-@EnabledOnOs(OS.LINUX) // space on disk is asked of its commands
+/** Runs every workload at a tiny size in this JVM, so that a long run does not fail at its end. */
+@EnabledOnOs(OS.LINUX) // the workloads use du, sync and /proc
 class FamiliesTest {
 
-    private static final int ENTRIES = 2_000;
+    private static final int ENTRIES = 450;
 
-    /** No figure is judged here, so a store need not stay idle for long to count as settled. */
-    private static final Duration WATCH = Duration.ofMillis(20);
+    /** No result is judged here, so a store need not stay idle for long to count as settled. */
+    private static final EngineKind LOGKV = Engines.logkv(Duration.ofMillis(20));
+
+    @TempDir Path directory;
 
     @ParameterizedTest
     @MethodSource("families")
-    void family_logkv_reportsAllItsWorkloads(String name, @TempDir Path directory) {
-        reportsAllItsWorkloads(Engines.logkv(WATCH), name, directory);
+    void family_logkv_reportsAllItsWorkloads(String name) throws IOException {
+        reportsAllItsWorkloads(LOGKV, Families.named(name));
     }
 
     @ParameterizedTest
     @MethodSource("familiesWithLimit")
-    void family_limit_reportsAllItsWorkloads(String name, @TempDir Path directory) {
-        reportsAllItsWorkloads(Engines.named("limit"), name, directory);
+    void family_limit_reportsAllItsWorkloads(String name) throws IOException {
+        reportsAllItsWorkloads(Engines.named("limit"), Families.named(name));
     }
 
-    private static void reportsAllItsWorkloads(EngineKind kind, String name, Path directory) {
+    @ParameterizedTest
+    @CsvSource({"points", "batches"})
+    void fill_workloadTimeLimitExceeded_stillCompletes(String name) throws IOException {
         Family family = Families.named(name);
-        var plan =
-                new Plan(
-                        ENTRIES,
-                        ENTRIES,
-                        1,
-                        0.0001,
-                        60,
-                        0.05,
-                        0.01,
-                        64 << 20,
-                        64 << 10,
-                        new ShapePlan(150, 500, 60),
-                        family.workloads());
-        var measured = new ArrayList<Measured>();
 
-        for (int step = 0; step < family.steps(); step++) {
-            family.run(new Session(kind, directory, plan, measured::add), step);
-        }
+        List<Measured> measured =
+                run(LOGKV, family, plan(1e-9, 0, family.workloads().subList(0, 1)));
+
+        assertThat(measured.getFirst().operations()).isEqualTo(ENTRIES);
+        assertThat(measured.getFirst().figures()).doesNotContainKey(Measured.FILLED);
+    }
+
+    @Test
+    void fill_fillTimeLimitExceeded_marksEveryLaterResult() throws IOException {
+        List<Measured> measured =
+                run(
+                        LOGKV,
+                        Families.named("points"),
+                        plan(60, 1e-9, List.of("fillrandom", "readrandom")));
+
+        assertThat(measured).hasSize(2).allMatch(m -> m.figures().containsKey(Measured.FILLED));
+    }
+
+    @Test
+    void systemCalls_trace_countsOnlyBetweenTheMarks() {
+        List<String> trace =
+                List.of(
+                        "mmap()",
+                        "access(steady-state-begins)",
+                        "futex(1)",
+                        "futex(2)",
+                        "access(steady-state-ends)",
+                        "close(3)");
+
+        assertThat(SystemCalls.count(trace)).isEqualTo(Map.of("all calls", 2.0, "futex", 2.0));
+    }
+
+    private void reportsAllItsWorkloads(EngineKind kind, Family family) throws IOException {
+        List<String> workloads =
+                family.workloads().stream().filter(name -> !name.contains("kill")).toList();
+
+        List<Measured> measured = run(kind, family, plan(60, 0, workloads));
 
         assertThat(measured)
                 .extracting(Measured::workload)
-                .containsExactlyInAnyOrderElementsOf(family.workloads());
-        assertThat(measured).allMatch(m -> m.operations() > 0 || !m.figures().isEmpty());
+                .containsExactlyInAnyOrderElementsOf(workloads);
+        assertThat(measured)
+                .allMatch(m -> m.operations() > 0 || !m.figures().isEmpty())
+                .noneMatch(m -> m.figures().containsKey(Measured.FILLED));
+    }
+
+    /** Stops before a step that is killed, because its store would stay open in this JVM. */
+    private List<Measured> run(EngineKind kind, Family family, Plan plan) throws IOException {
+        var measured = new ArrayList<Measured>();
+        for (int step = 0; step < family.steps() && !family.isKilled(step); step++) {
+            family.run(new Session(kind, directory, plan, measured::add), step);
+        }
+        return measured;
+    }
+
+    private static Plan plan(double limitSeconds, double fillSeconds, List<String> workloads) {
+        return new Plan(
+                ENTRIES,
+                ENTRIES,
+                1,
+                0.0001,
+                limitSeconds,
+                fillSeconds,
+                0.05,
+                0.01,
+                64 << 20,
+                64 << 10,
+                new ShapePlan(20, 150, 60),
+                new StandalonePlan(1, 0.01, 1_000, 2, 1),
+                workloads);
     }
 
     static List<String> familiesWithLimit() {
         return Families.all().stream().filter(Family::hasLimit).map(Family::name).toList();
     }
 
-    /** Not the one that has a process killed: its store would stay open in this JVM. */
+    /** Leaves out the families that need root or strace. */
     static List<String> families() {
         return Families.all().stream()
-                .filter(family -> Stream.of(0, 1, 2, 3).noneMatch(family::isKilled))
+                .filter(family -> family.launcher(plan(1, 0, List.of()), Path.of(""), 0).isEmpty())
                 .map(Family::name)
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.peers;
 
+import dev.logkv.benchmarks.engine.BulkEntries;
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EngineKind;
@@ -26,7 +27,8 @@ public final class LmdbKind implements EngineKind {
     @Override
     public Set<Capability> capabilities() {
         // No snapshots: while a read transaction is open, every write makes the file grow.
-        return EnumSet.complementOf(EnumSet.of(Capability.SNAPSHOT, Capability.LOGKV_API));
+        return EnumSet.complementOf(
+                EnumSet.of(Capability.BACKUP, Capability.SNAPSHOT, Capability.LOGKV_API));
     }
 
     @Override
@@ -75,5 +77,10 @@ public final class LmdbKind implements EngineKind {
     @Override
     public Engine open(Path directory, Scale scale) {
         return new LmdbEngine(directory, scale);
+    }
+
+    @Override
+    public void load(Path directory, BulkEntries entries) {
+        BulkLoads.lmdb(directory, entries);
     }
 }

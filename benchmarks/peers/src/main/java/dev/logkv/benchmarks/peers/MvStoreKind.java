@@ -26,7 +26,12 @@ public final class MvStoreKind implements EngineKind {
     @Override
     public Set<Capability> capabilities() {
         return EnumSet.complementOf(
-                EnumSet.of(Capability.RANGES, Capability.SNAPSHOT, Capability.LOGKV_API));
+                EnumSet.of(
+                        Capability.BACKUP,
+                        Capability.BULK_LOAD,
+                        Capability.RANGES,
+                        Capability.SNAPSHOT,
+                        Capability.LOGKV_API));
     }
 
     @Override

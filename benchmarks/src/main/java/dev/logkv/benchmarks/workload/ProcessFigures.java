@@ -1,4 +1,4 @@
-package dev.logkv.benchmarks;
+package dev.logkv.benchmarks.workload;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,19 +15,26 @@ import java.nio.file.Path;
  *     through mappings too
  * @param readBytes what was fetched from the device for it
  */
-public record ProcessFigures(
-        long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
+record ProcessFigures(long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
 
     private static final Path MEMORY = Path.of("/proc/self/smaps_rollup");
     private static final Path IO = Path.of("/proc/self/io");
 
     /** Returns the figures as they are now. */
-    public static ProcessFigures now() {
+    static ProcessFigures now() {
         return new ProcessFigures(
                 figure(MEMORY, "Rss:") * 1024,
                 figure(MEMORY, "Anonymous:") * 1024,
                 figure(IO, "write_bytes:"),
                 figure(IO, "read_bytes:"));
+    }
+
+    /** Returns the counters after the JVM has had three chances to release unused heap. */
+    static ProcessFigures afterGarbageCollection() {
+        for (int i = 0; i < 3; i++) {
+            System.gc();
+        }
+        return now();
     }
 
     private static long figure(Path file, String name) {

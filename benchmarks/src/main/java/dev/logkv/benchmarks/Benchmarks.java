@@ -1,0 +1,79 @@
+package dev.logkv.benchmarks;
+
+import dev.logkv.benchmarks.engine.EngineKind;
+import dev.logkv.benchmarks.engine.Engines;
+import dev.logkv.benchmarks.workload.Families;
+import dev.logkv.benchmarks.workload.Family;
+import java.util.ArrayList;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine;
+
+/** The benchmark command, which {@code benchmarks/run.sh} builds and starts. */
+public final class Benchmarks {
+
+    private static final int HELP_COLUMNS = 120;
+
+    private Benchmarks() {}
+
+    /** Runs a subcommand and exits with its code. */
+    public static void main(String[] args) {
+        System.exit(execute(commandLine(), args));
+    }
+
+    static int execute(CommandLine command, String... args) {
+        if (args.length == 0) {
+            command.usage(command.getErr());
+            return ExitCode.USAGE;
+        }
+        return command.execute(args);
+    }
+
+    static CommandLine commandLine() {
+        CommandLine root = Preset.CUSTOM.command();
+        Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
+        root.addSubcommand(new CommandLine(new RecordCommand()).setStopAtPositional(true));
+        root.getCommandSpec().usageMessage().footer(footer());
+        return root.setUsageHelpWidth(HELP_COLUMNS)
+                .setOverwrittenOptionsAllowed(true)
+                .setExecutionStrategy(Benchmarks::dispatch)
+                .setExecutionExceptionHandler(Benchmarks::fail);
+    }
+
+    private static int dispatch(CommandLine.ParseResult parsed) {
+        if (parsed.hasSubcommand()
+                && !parsed.matchedOptions().isEmpty()
+                && !parsed.isUsageHelpRequested()) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(), "options must follow the subcommand");
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    private static int fail(Exception e, CommandLine command, CommandLine.ParseResult parsed)
+            throws Exception {
+        if (e instanceof IllegalArgumentException) {
+            command.getErr().println(e.getMessage());
+            return ExitCode.USAGE;
+        }
+        throw e;
+    }
+
+    private static String[] footer() {
+        var lines = new ArrayList<String>();
+        lines.add(
+                "  micro        JMH micro-benchmarks of the hot paths: micro [JMH OPTIONS] [PATTERN...]");
+        lines.add(
+                "%nEngines: "
+                        + String.join(", ", Engines.all().stream().map(EngineKind::name).toList()));
+        lines.add("%nFamilies and their workloads:");
+        for (Family family : Families.all()) {
+            lines.add("  " + family.name() + ": " + String.join(", ", family.workloads()));
+        }
+        lines.add(
+                "%nMemory-limited workloads run under benchmarks/limited.sh, and slow-device under benchmarks/slow-device.sh. Relative paths are resolved against the repository root.");
+        lines.add(
+                "%nExit codes: 0 success; 1 an engine returned a wrong result, failed or timed out; 2 invalid arguments or too little disk space.");
+        return lines.toArray(String[]::new);
+    }
+}

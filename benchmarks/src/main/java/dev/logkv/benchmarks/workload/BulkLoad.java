@@ -1,0 +1,61 @@
+package dev.logkv.benchmarks.workload;
+
+import dev.logkv.LogKV;
+import dev.logkv.benchmarks.engine.BulkEntries;
+import dev.logkv.benchmarks.engine.Capability;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Fills an empty store through the engine's bulk-load API. The time includes opening, making
+ * everything durable, and closing.
+ *
+ * @param name the name of the family and of its only workload
+ * @param sorted whether the entries arrive in key order; only LogKV loads unsorted entries
+ * @param byPuts whether LogKV uses ordinary puts instead, for comparison
+ */
+record BulkLoad(String name, boolean sorted, boolean byPuts) implements Family {
+
+    @Override
+    public List<String> workloads() {
+        return List.of(name);
+    }
+
+    @Override
+    public Set<Capability> needs() {
+        return EnumSet.of(sorted ? Capability.BULK_LOAD : Capability.LOGKV_API);
+    }
+
+    @Override
+    public void run(Session session, int step) throws IOException {
+        int count = session.plan().entries();
+        var entries = new BulkEntries(count, sorted);
+        long writtenBefore = ProcessFigures.now().writtenBytes();
+        long began = System.nanoTime();
+        if (byPuts) {
+            try (LogKV db = LogKV.open(session.directory())) {
+                while (entries.next()) {
+                    db.put(entries.key(), entries.value());
+                }
+                db.sync();
+            }
+        } else {
+            session.kind().load(session.directory(), entries);
+        }
+        double seconds = Session.millisSince(began) / 1e3;
+        double written = (double) (ProcessFigures.now().writtenBytes() - writtenBefore);
+        session.report(
+                Measured.total(
+                        name,
+                        count,
+                        seconds,
+                        Map.of(
+                                "seconds",
+                                seconds,
+                                "written / put",
+                                written / dataBytes(session.plan()))));
+    }
+}

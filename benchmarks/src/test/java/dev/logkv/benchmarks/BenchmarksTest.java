@@ -1,0 +1,115 @@
+package dev.logkv.benchmarks;
+
+import dev.logkv.benchmarks.shape.Shapes;
+import dev.logkv.benchmarks.workload.Plan;
+import dev.logkv.benchmarks.workload.ShapePlan;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The benchmark command. The peers are not on this module's class path. */
+class BenchmarksTest {
+
+    private final StringWriter output = new StringWriter();
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void run_oneWorkload_printsASummaryAndWritesAReport(@TempDir Path directory) {
+        Path report = directory.resolve("report");
+
+        int exit =
+                execute(
+                        "quick",
+                        "--engines",
+                        "logkv",
+                        "--workloads",
+                        "fillseq",
+                        "--entries",
+                        "100",
+                        "--directory",
+                        directory.toString(),
+                        "--output",
+                        report.toString());
+
+        assertThat(exit).as("%s", output).isZero();
+        assertThat(output.toString()).contains("| fillseq | LogKV | 1 |");
+        assertThat(report.resolve("report.md")).content().contains("Time limit per fill: none");
+        assertThat(report.resolve("results.json")).content().contains("\"operations\" : 100");
+    }
+
+    @Test
+    void headline_defaults_areTheFiveRowsWithCompleteFills() {
+        Plan plan = plan(Preset.HEADLINE);
+
+        assertThat(plan.workloads())
+                .containsExactly("fillrandom", "readrandom", "readseq", "syncput-1", "syncput-8");
+        assertThat(plan.entries()).isEqualTo(4_000_000);
+        assertThat(Preset.HEADLINE.defaults())
+                .containsEntry("--engines", "logkv,rocksdb")
+                .containsEntry("--rounds", "3");
+    }
+
+    @Test
+    void presets_nameKnownOptionsAndWorkloads_andNeverLimitAFill() {
+        for (Preset preset :
+                Stream.concat(Preset.SUBCOMMANDS.stream(), RecordCommand.PARTS.stream()).toList()) {
+            assertThat(preset.command().getCommandSpec().optionsMap().keySet())
+                    .containsAll(preset.defaults().keySet());
+            assertThat(plan(preset).fillSeconds()).isZero();
+        }
+    }
+
+    @Test
+    void options_overrideThePreset_andAFamilyStandsForItsWorkloads() {
+        Plan plan =
+                plan(
+                        Preset.QUICK,
+                        "--entries",
+                        "400",
+                        "--workloads",
+                        "shapes",
+                        "--steps",
+                        "10,5000");
+
+        assertThat(plan.operations()).isEqualTo(100);
+        assertThat(plan.workloads()).isEqualTo(Shapes.names());
+        assertThat(plan.shapes()).isEqualTo(new ShapePlan(10, 5_000, 20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--help, 0, benchmarks/slow-device.sh",
+        "--engines none, 2, unknown engine none",
+        "--workloads none, 2, unknown workload none",
+        "quick --entries 0, 2, --entries is 0",
+        "--steps 5, 2, --steps is 5",
+        "--rounds 2 quick, 2, options must follow the subcommand",
+        "headline --fill-seconds 1, 2, --fill-seconds",
+        "--engines limit --workloads feed, 2, none of the selected engines",
+        "record reports none, 2, unknown part none"
+    })
+    void arguments_thatRunNothing_giveAMessageAndAnExitCode(String line, int exit, String message) {
+        assertThat(execute(line.split(" "))).isEqualTo(exit);
+        assertThat(output.toString()).contains(message);
+    }
+
+    private int execute(String... args) {
+        var writer = new PrintWriter(output, true);
+        return Benchmarks.execute(Benchmarks.commandLine().setOut(writer).setErr(writer), args);
+    }
+
+    private static Plan plan(Preset preset, String... args) {
+        CommandLine command = preset.command();
+        command.parseArgs(args);
+        return command.<SuiteCommand>getCommand().plan();
+    }
+}
