@@ -13,7 +13,7 @@
 
     <artifactId>logkv-benchmarks-micro</artifactId>
     <name>LogKV benchmarks: micro</name>
-    <description>The hot parts of the engine, each beside its physical floor. Built with the profile "benchmarks" only.</description>
+    <description>The engine's hot paths, each compared with a hardware floor. Built with the profile "benchmarks" only.</description>
 
     <dependencies>
         <dependency>
@@ -42,8 +42,8 @@
                         </path>
                     </annotationProcessorPaths>
                     <compilerArgs combine.self="override">
-                        <!-- Without Error Prone and -Werror: JMH generates code that neither would let
-                             pass, and it is compiled in the same go. -->
+                        <!-- No Error Prone or -Werror: JMH's generated code is compiled in the same pass and
+                             would fail both. -->
                         <arg>-Xlint:all,-processing</arg>
                     </compilerArgs>
                     <compilerArgument combine.self="override"/>

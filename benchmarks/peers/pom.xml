@@ -40,8 +40,8 @@
             <artifactId>mapdb</artifactId>
             <version>3.0.10</version>
             <exclusions>
-                <!-- It asks for ranges of versions, for which Maven looks into repositories that are
-                     gone; below are the ones. Xodus needs a current Kotlin, which suits both. -->
+                <!-- MapDB declares version ranges, which make Maven query repositories that no longer exist.
+                     Fixed versions follow below. Xodus needs a current Kotlin, which suits both. -->
                 <exclusion>
                     <groupId>org.eclipse.collections</groupId>
                     <artifactId>*</artifactId>
@@ -54,7 +54,7 @@
                     <groupId>org.jetbrains.kotlin</groupId>
                     <artifactId>*</artifactId>
                 </exclusion>
-                <!-- Vulnerable, and no longer kept: the other one below has the same packages. -->
+                <!-- Vulnerable and unmaintained. lz4-java below provides the same packages. -->
                 <exclusion>
                     <groupId>net.jpountz.lz4</groupId>
                     <artifactId>lz4</artifactId>
@@ -109,8 +109,7 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
                     <compilerArgs combine.children="append">
-                        <!-- Manifests of peers name jars that are not there, and their classes
-                             annotations. -->
+                        <!-- The peers' manifests and classes refer to jars and annotations that are absent. -->
                         <arg>-Xlint:-path,-classfile</arg>
                     </compilerArgs>
                 </configuration>

@@ -1,4 +1,8 @@
-/** Benchmarks of the engine and its peers, run side by side on the same machine in the same run. */
+/**
+ * The benchmark command. {@code Benchmarks} is its entry point, and most subcommands are a {@code
+ * Preset} of the suite's options. The package {@code suite} runs the JVMs and writes reports,
+ * {@code workload} and {@code shape} define what is measured, and {@code engine} adapts the stores.
+ */
 @NullMarked
 package dev.logkv.benchmarks;
 

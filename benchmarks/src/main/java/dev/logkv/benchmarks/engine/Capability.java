@@ -1,21 +1,21 @@
 package dev.logkv.benchmarks.engine;
 
-/** What not every engine can do. A workload that needs it is shown as "-" for the others. */
+/** An optional feature of an engine. Engines that lack it skip the workloads that need it. */
 public enum Capability {
 
-    /** Walks over the entries in the order of their keys. */
+    /** Scans in key order. */
     ORDER,
 
-    /** Walks backwards, too. */
+    /** Scans in reverse key order. */
     REVERSE,
 
-    /** Stores several entries, all or none. */
+    /** Writes atomic batches. */
     BATCH,
 
-    /** Returns from a put when it is on the device. */
+    /** Offers puts that are durable when they return. */
     SYNC,
 
-    /** Reads and writes as one step, whatever other threads do. */
+    /** Runs read-modify-write transactions. */
     TRANSACTION,
 
     /** Reads and deletes the entries between two keys. */

@@ -7,43 +7,43 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open store, with arrays in and out as its users have them. What an engine cannot do its {@link
- * EngineKind} says; the method is not called then and throws {@link UnsupportedOperationException}.
+ * An open key-value store with a byte-array API. Methods for capabilities that its {@link
+ * EngineKind} lacks throw {@link UnsupportedOperationException}.
  *
- * <p>Gets and puts come from several threads at once; a scan stays on its thread. Arrays that are
- * handed in belong to the engine from then on.
+ * <p>Gets and puts must be thread-safe; a scan is used by one thread. The engine may keep the
+ * arrays that are passed to it.
  */
 public interface Engine extends AutoCloseable {
 
-    /** Stores a value; durable on return if the store was opened so, otherwise never synced. */
+    /** Stores a value. The put is synced only if {@link Scale#synced} was set. */
     void put(byte[] key, byte[] value);
 
-    /** Returns the value in an array of the caller's own, or null when the key is absent. */
+    /** Returns a copy of the value, or null if the key is absent. */
     byte @Nullable [] get(byte[] key);
 
     /** Removes a key. */
     void delete(byte[] key);
 
-    /** Stores all entries or none. Needs {@link Capability#BATCH}. */
+    /** Writes an atomic batch. Needs {@link Capability#BATCH}. */
     default void write(List<byte[]> keys, List<byte[]> values) {
         throw new UnsupportedOperationException("no batches");
     }
 
     /**
-     * Reads a value and stores what a function makes of it, in one transaction, which is repeated
-     * until it succeeds. Needs {@link Capability#TRANSACTION}.
+     * Runs a read-modify-write transaction, retrying until it commits. Needs {@link
+     * Capability#TRANSACTION}.
      *
-     * @param change receives null when the key is absent
+     * @param change receives null if the key is absent
      */
     default void modify(byte[] key, Function<byte @Nullable [], byte[]> change) {
         throw new UnsupportedOperationException("no transactions");
     }
 
     /**
-     * Walks over the entries in the order of their keys. Needs {@link Capability#ORDER}, and {@link
-     * Capability#REVERSE} to go backwards.
+     * Opens a scan in key order. Needs {@link Capability#ORDER}, and {@link Capability#REVERSE} for
+     * a reverse scan.
      *
-     * @param from the first key, inclusive, or null to start at the end
+     * @param from the first key, inclusive, or null to scan everything
      */
     default EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         throw new UnsupportedOperationException("no order");
@@ -79,24 +79,23 @@ public interface Engine extends AutoCloseable {
     default void flush() {}
 
     /**
-     * Copies the store as it is now into a directory that exists and is empty, while others write.
+     * Takes a checkpoint into an existing, empty directory. Needs {@link Capability#CHECKPOINT}.
      *
-     * @return how long it waited for what was written before to be durable, in nanoseconds, if it
-     *     knows that
+     * @return the nanoseconds spent syncing earlier writes, or 0 if the engine does not report that
      */
     default long copy(Path target) {
         throw new UnsupportedOperationException("no copies");
     }
 
-    /** Adds a backup to those in a directory, which exists, while others write. */
+    /** Adds a backup to an existing backup directory. Needs {@link Capability#BACKUP}. */
     default void backUp(Path backups) {
         throw new UnsupportedOperationException("no backups");
     }
 
-    /** Returns when the work that the engine does in the background has come to rest. */
+    /** Waits until background flushes and compactions have finished, if the engine reports them. */
     void settle();
 
-    /** Returns for how long {@link #settle} watches an engine at rest before it returns. */
+    /** Returns how long {@link #settle} keeps polling an idle engine before it returns. */
     default double watchSeconds() {
         return 0;
     }

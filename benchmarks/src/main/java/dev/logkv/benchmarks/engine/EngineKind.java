@@ -5,57 +5,57 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** A key-value store that takes part: its name, what it can do, how it is tuned, how it opens. */
+/** The description of an engine: its name, capabilities and tuning, and a factory for stores. */
 public interface EngineKind {
 
     /** Returns its name on the command line, in lower case. */
     String name();
 
-    /** Returns its name in tables. */
+    /** Returns its name in reports. */
     String title();
 
     /** Returns what it can do beyond put, get and delete. */
     Set<Capability> capabilities();
 
-    /** Returns whether an acknowledged put survives the death of the process without a sync. */
+    /** Returns whether acknowledged, unsynced puts survive a kill of the process. */
     boolean survivesKill();
 
-    /** Returns what it is tuned with, beside its defaults. */
+    /** Returns the settings that the report lists. */
     List<Setting> settings();
 
-    /** Returns the flags of the JVM that it needs. */
+    /** Returns the JVM flags that it needs. */
     List<String> jvmFlags();
 
-    /** Returns how the files of its jars begin, its own first, then those it depends on. */
+    /** Returns the file name prefixes of its jars: its own first, then its dependencies. */
     List<String> jars();
 
-    /** Returns how many times the bytes of the data it may take on disk at its worst. */
+    /** Returns its worst expected space amplification, for the disk space check. */
     int spaceFactor();
 
-    /** Returns how long values have to be for it to be another engine than its relatives. */
+    /** Returns the smallest value size at which this variant differs from its base engine. */
     default int valueBytesMin() {
         return 0;
     }
 
-    /** Returns whether this takes part only where transactions are measured. */
+    /** Returns whether it runs only the transaction workloads. */
     default boolean isForTransactions() {
         return false;
     }
 
-    /** Returns whether this takes part only in the application shapes. */
+    /** Returns whether it runs only the application shapes. */
     default boolean isForShapes() {
         return false;
     }
 
     /**
-     * Returns whether this is no store, but shows what the machine gives at most. It takes part
-     * where {@code Family.hasLimit} says so.
+     * Returns whether this is the hardware baseline, which runs only the families with {@code
+     * Family.hasLimit}.
      */
     default boolean isLimit() {
         return false;
     }
 
-    /** Opens the store in a directory, which exists, and creates the store when there is none. */
+    /** Opens the store in an existing directory, creating it if necessary. */
     Engine open(Path directory, Scale scale);
 
     /** Like {@link #open}, but keeps the engine's periodic background sync if it has one. */

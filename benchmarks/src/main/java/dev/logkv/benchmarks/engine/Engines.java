@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** The engines on the class path, in the order of the tables: LogKV first. */
+/** The registry of engines on the class path, in report order with LogKV first. */
 public final class Engines {
 
     private Engines() {}
 
-    /** Returns all of them. */
+    /** Returns all engines. */
     public static List<EngineKind> all() {
         var kinds = new ArrayList<EngineKind>();
         kinds.add(logkv(LogKVEngine.WATCH));
@@ -21,7 +21,7 @@ public final class Engines {
         return List.copyOf(kinds);
     }
 
-    /** Returns the one with a name. */
+    /** Returns the engine with the given name. */
     public static EngineKind named(String name) {
         for (EngineKind kind : all()) {
             if (kind.name().equals(name)) {

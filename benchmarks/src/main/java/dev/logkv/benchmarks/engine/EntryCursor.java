@@ -1,15 +1,15 @@
 package dev.logkv.benchmarks.engine;
 
-/** Walks over entries; starts before the first one. For one thread. */
+/** An iterator over entries, initially positioned before the first. Not thread-safe. */
 public interface EntryCursor extends AutoCloseable {
 
-    /** Moves to the next entry; false when there is none left. */
+    /** Moves to the next entry; returns false at the end. */
     boolean next();
 
-    /** Returns the key, in an array of the caller's own. */
+    /** Returns a copy of the key. */
     byte[] key();
 
-    /** Returns the value, in an array of the caller's own. */
+    /** Returns a copy of the value. */
     byte[] value();
 
     @Override

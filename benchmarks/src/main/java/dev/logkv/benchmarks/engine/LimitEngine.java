@@ -16,13 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The least that any store has to do: an entry has a fixed place in a mapped file, which follows
- * from the number at the end of its key. So a put is one copy to a place that is in no cache, and a
- * get is one copy from there. It searches nothing, and is no store: other keys do not fit in.
+ * A hardware baseline: an array of fixed slots in a memory-mapped file, indexed by the entry number
+ * at the end of the key. A put or get is one copy to or from uncached memory, with no search. It
+ * accepts only the suite's own keys.
  *
- * <p>Scans go over a copy in the order of the keys. It is made anew when a scan begins at a key
- * that is not in it, or when a tenth of the entries was put since. A synced put writes its place
- * with a file call and forces that.
+ * <p>Scans read a sorted copy, which is rebuilt when it lacks the start key or when the puts since
+ * exceed a tenth of its entries. A synced put is one positional write and one fsync.
  */
 final class LimitEngine implements Engine {
 
@@ -31,10 +30,10 @@ final class LimitEngine implements Engine {
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final VarHandle VERSIONS = VERSION.varHandle();
 
-    /** The system keeps files in large pages that are written in calls of this size. */
+    /** Writes of this size make the kernel cache the file in huge pages. */
     private static final int CALL_BYTES = 2 << 20;
 
-    /** A prime that no capacity is a multiple of, so that no two entries have one place. */
+    /** A prime larger than any capacity, so that no two entries share a slot. */
     private static final long SPREAD = 2_654_435_761L;
 
     private static final int HEAD_BYTES = Long.BYTES;
@@ -51,15 +50,15 @@ final class LimitEngine implements Engine {
 
     private volatile Order order = new Order(MemorySegment.NULL, new int[0], 0);
 
-    /** A copy of the entries in the order of their keys. */
+    /** A sorted copy of the entries. */
     private static final class Order {
 
         private final MemorySegment entries;
 
-        /** Where the entry of each number is. */
+        /** The position in the copy, by entry number. */
         private final int[] places;
 
-        /** How many puts there had been. */
+        /** The put count when the copy was made. */
         private final int puts;
 
         Order(MemorySegment entries, int[] places, int puts) {
@@ -71,7 +70,8 @@ final class LimitEngine implements Engine {
 
     LimitEngine(Path path, Scale scale) {
         if (scale.keyBytes() != KEY_BYTES) {
-            throw new IllegalArgumentException("keys of " + scale.keyBytes() + " bytes");
+            throw new IllegalArgumentException(
+                    "key size is " + scale.keyBytes() + "; must be " + KEY_BYTES);
         }
         this.capacity = scale.capacity();
         this.valueBytes = scale.valueBytes();
@@ -99,9 +99,8 @@ final class LimitEngine implements Engine {
     }
 
     /**
-     * Returns the place of an entry, or any other one for numbers that have none. Neighbours are
-     * far from each other: entries are put in the order of their numbers, and would be in the
-     * cache.
+     * Returns the slot of an entry, or an arbitrary slot for a number beyond the capacity.
+     * Consecutive numbers get distant slots, so that a fill does not benefit from the CPU cache.
      */
     private long placeOf(long number) {
         return number < capacity
@@ -115,7 +114,7 @@ final class LimitEngine implements Engine {
         if (synced) {
             putSynced(at, key, value);
         } else {
-            // Odd while the entry is written, so that readers look again.
+            // A seqlock: the version is odd during the write, which makes readers retry.
             long version = slots.get(VERSION, at);
             VERSIONS.setOpaque(slots, at, version + 1);
             VarHandle.storeStoreFence();
@@ -129,7 +128,7 @@ final class LimitEngine implements Engine {
                     valueBytes);
             VERSIONS.setRelease(slots, at, version + 2);
         }
-        puts.setPlain(puts.getPlain() + 1); // threads may lose some
+        puts.setPlain(puts.getPlain() + 1); // approximate: increments may be lost
     }
 
     private void putSynced(long at, byte[] key, byte[] value) {
@@ -184,21 +183,21 @@ final class LimitEngine implements Engine {
         return new Scan(present.entries, start, reversed ? -1 : 1, count);
     }
 
-    /** Returns whether a scan from an entry can go over a copy. */
+    /** Returns whether the sorted copy can serve a scan from an entry. */
     private boolean isNewEnough(Order copy, long first) {
         return first < copy.places.length && puts.getPlain() - copy.puts <= copy.places.length / 10;
     }
 
     private synchronized Order sorted(long first) {
         if (isNewEnough(order, first)) {
-            return order; // another thread has just done it
+            return order; // another thread has just rebuilt it
         }
         int before = puts.getPlain();
         int count = 0;
         while (count < capacity && slots.get(VERSION, placeOf(count) * stride) != 0) {
             count++;
         }
-        long[] prefixes = new long[count]; // no two alike
+        long[] prefixes = new long[count]; // all distinct
         for (int i = 0; i < count; i++) {
             prefixes[i] = prefix(i);
         }
@@ -213,7 +212,7 @@ final class LimitEngine implements Engine {
         return order;
     }
 
-    /** Returns what decides the order of keys, as a number with a sign. */
+    /** Returns the key's sort prefix, converted for signed comparison. */
     private long prefix(int number) {
         return slots.get(WORD, placeOf(number) * stride + HEAD_BYTES) ^ Long.MIN_VALUE;
     }
@@ -233,7 +232,7 @@ final class LimitEngine implements Engine {
         }
     }
 
-    /** Walks over entries that lie in order. */
+    /** A scan over the sorted copy. */
     private final class Scan implements EntryCursor {
 
         private final MemorySegment entries;
@@ -273,7 +272,7 @@ final class LimitEngine implements Engine {
 
         @Override
         public void close() {
-            // There is nothing to give back.
+            // There is nothing to release.
         }
     }
 }

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** What the machine gives at most: no store, see {@link LimitEngine}. */
+/** The hardware baseline; see {@link LimitEngine}. */
 final class LimitKind implements EngineKind {
 
     @Override
@@ -31,7 +31,9 @@ final class LimitKind implements EngineKind {
     @Override
     public List<Setting> settings() {
         return List.of(
-                new Setting("an array in a mapped file", "the place follows from the number"));
+                new Setting(
+                        "an array in a memory-mapped file",
+                        "the slot is computed from the entry number"));
     }
 
     @Override

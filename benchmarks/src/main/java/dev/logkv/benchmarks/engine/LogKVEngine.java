@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** LogKV, by its public API. */
+/** The adapter for LogKV. Uses only the public API. */
 final class LogKVEngine implements Engine {
 
     private static final long LOOK_NANOS = 20_000_000;
@@ -66,7 +66,7 @@ final class LogKVEngine implements Engine {
     public EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         Range range = Range.all();
         if (from != null) {
-            // Reversed, the bound is the upper one and exclusive: one zero byte behind the key.
+            // The upper bound is exclusive, so append a zero byte to include the key.
             range = reversed ? Range.to(Arrays.copyOf(from, from.length + 1)) : Range.from(from);
         }
         return new Scan(db.scan(reversed ? range.reversed() : range));

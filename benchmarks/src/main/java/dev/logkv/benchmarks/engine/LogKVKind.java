@@ -9,7 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** LogKV with its defaults, and without any flag of the JVM. */
+/** LogKV with default options, except that {@link #open} turns the background sync off. */
 final class LogKVKind implements EngineKind {
 
     private final Duration watch;
@@ -41,8 +41,10 @@ final class LogKVKind implements EngineKind {
     @Override
     public List<Setting> settings() {
         return List.of(
-                new Setting("syncInterval = 0", "no engine syncs unless the workload says so"),
-                new Setting("durability = SYNC for synced puts", "the workload says so"));
+                new Setting(
+                        "syncInterval = 0",
+                        "benchmark rule: no syncs unless the workload requires them"),
+                new Setting("durability = SYNC for synced puts", "required by the workload"));
     }
 
     @Override

@@ -1,13 +1,13 @@
 package dev.logkv.benchmarks.engine;
 
 /**
- * How large a store is going to be, for engines that have to know beforehand.
+ * The expected size of a store, for engines that must be sized when they are created.
  *
- * @param capacity how many entries it will hold at most
- * @param keyBytes length of each key
- * @param valueBytes length of each value
- * @param memoryBytes what caches and buffers of the engine may take together
- * @param synced whether each put has to be on the device when it returns
+ * @param capacity the maximum number of entries
+ * @param keyBytes the size of each key
+ * @param valueBytes the size of each value
+ * @param memoryBytes the total budget for caches and buffers
+ * @param synced whether each put must be durable when it returns
  */
 public record Scale(long capacity, int keyBytes, int valueBytes, long memoryBytes, boolean synced) {
 

@@ -1,9 +1,9 @@
 package dev.logkv.benchmarks.engine;
 
 /**
- * One setting that an engine runs with, and why.
+ * A tuning setting of an engine, as listed in the report.
  *
- * @param name the setting and its value, as the engine calls them
- * @param reason what its documentation advises, or which rule of the comparison asks for it
+ * @param name the setting and its value, in the engine's terms
+ * @param reason the advice in the engine's documentation, or the benchmark rule, behind it
  */
 public record Setting(String name, String reason) {}

@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * A picture of lines in a field with two axes, as SVG. Readable on white and in print: no two lines
- * have the same colour and dash.
- */
+/** An SVG line chart. Lines differ in colour and dash pattern, so that it is readable in print. */
 final class Chart {
 
     private static final int WIDTH = 900;
@@ -33,10 +30,10 @@ final class Chart {
 
     private record Line(String name, List<double[]> points, int order) {}
 
-    /** An axis from one value to another, with marks. */
+    /** An axis with its range and tick marks. */
     private record Axis(double from, double to, boolean logarithmic, List<Double> marks) {
 
-        /** Returns where a value lies, 0 to 1. */
+        /** Returns the relative position of a value, from 0 to 1. */
         double place(double value) {
             return logarithmic
                     ? Math.log(Math.max(value, from) / from) / Math.log(to / from)
@@ -83,7 +80,7 @@ final class Chart {
         return this;
     }
 
-    /** Adds a line; its colour is that of its place among all that were added, drawn or not. */
+    /** Adds a line. Empty lines also use up a colour, so that the others keep theirs. */
     void line(String name, List<double[]> points) {
         lines.add(new Line(name, points, lines.size()));
     }
@@ -200,7 +197,7 @@ final class Chart {
         svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }
 
-    /** A number as short as it can be: 2,500,000 is 2.5M. */
+    /** Formats a number compactly: 2,500,000 becomes 2.5M. */
     private static String label(double value) {
         if (value >= 1e6) {
             return trim(value / 1e6) + "M";

@@ -13,16 +13,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The JVM that is measured: one engine, one step of one family of workloads, one directory. Appends
- * one line of JSON to a file for each workload that is done.
+ * The entry point of a measured JVM, which runs one step of one family on one engine. Appends a
+ * line of JSON to the result file for each completed workload.
  *
- * <p>Arguments: the engine, the family, the step, the plan as JSON, the directory, the file.
+ * <p>Arguments: engine, family, step, plan as JSON, store directory, result file.
  */
 public final class Child {
 
     private Child() {}
 
-    /** Runs the step; a wrong answer is an exception, with which the JVM ends. */
+    /** Runs the step. A wrong result ends the JVM with an exception. */
     public static void main(String[] args) throws IOException {
         Family family = Families.named(args[1]);
         int step = Integer.parseInt(args[2]);
@@ -38,14 +38,14 @@ public final class Child {
         if (family.isKilled(step)) {
             Files.createFile(ready(results));
             while (System.in.read() >= 0) {
-                // The end comes from outside.
+                // Wait for the parent to kill this process.
             }
         }
-        // Threads that an engine has left running do not keep the next one waiting.
+        // Do not wait for threads that the engine left running.
         System.exit(0);
     }
 
-    /** Returns the file whose being there says that the process is to be killed now. */
+    /** Returns the marker file that asks the parent to kill this process. */
     static Path ready(Path results) {
         return results.resolveSibling(results.getFileName() + ".ready");
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Starts measured JVMs, one at a time, waits for each or kills it, and reads what it wrote. */
+/** Runs measured JVMs one at a time, enforces their timeouts, and collects their results. */
 final class ChildProcess {
 
     private static final long POLL_MILLIS = 20;
@@ -33,18 +33,16 @@ final class ChildProcess {
     private final AtomicReference<@Nullable Process> running = new AtomicReference<>();
     private volatile boolean stopped;
 
-    /** What came of all steps of a family: results, and the reason if it failed. */
+    /** The results of all steps of a family, and the reason if it failed. */
     record Outcome(List<Measured> measured, @Nullable String failure) {}
 
-    /**
-     * @param work a directory of its own, which is there
-     */
+    /** Creates a runner that has exclusive use of an existing work directory. */
     ChildProcess(Request request, Path work) {
         this.request = request;
         this.work = work;
     }
 
-    /** Returns whether the memory of a process can be limited here; says why if it cannot. */
+    /** Returns whether a memory limit can be set on this machine; prints the reason if not. */
     static boolean canLimit() {
         try {
             Process process = new ProcessBuilder(LIMITED, "64", "true").inheritIO().start();
@@ -60,7 +58,7 @@ final class ChildProcess {
         return false;
     }
 
-    /** Kills the one that runs, if one does, and lets no other begin. From another thread. */
+    /** Kills the running JVM, if any, and prevents new ones. May be called from any thread. */
     void stop() {
         stopped = true;
         kill();
@@ -92,7 +90,7 @@ final class ChildProcess {
         return process.info().command().orElse("").endsWith("/java");
     }
 
-    /** Runs a family on an engine, in a directory that is empty at first and removed at last. */
+    /** Runs a family on an engine in a new directory, which is deleted afterwards. */
     Outcome run(EngineKind kind, Family family) throws IOException {
         Path store = work.resolve("store");
         Path results = work.resolve("results.jsonl");
@@ -148,7 +146,7 @@ final class ChildProcess {
         return process.exitValue() == 0 ? null : reason(process.exitValue(), log);
     }
 
-    /** What is surely enough: every workload to its limit, and as much again to settle. */
+    /** Returns a step's timeout: enough for the fill, every workload's limit, and settling. */
     private long secondsMax(Family family) {
         Plan plan = request.plan();
         return (long)
@@ -198,7 +196,7 @@ final class ChildProcess {
         return measured;
     }
 
-    /** The line of the exception, and the whole log on the console. */
+    /** Prints the start of the JVM's output, and returns the line with the exception. */
     private static String reason(int exit, Path log) throws IOException {
         List<String> lines = Files.readAllLines(log);
         lines.stream().limit(60).forEach(line -> System.err.println("    | " + line));

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The jars of an engine on the class path. */
+/** Finds the names and sizes of an engine's jars on the class path. */
 final class Jars {
 
     private final Map<String, Path> byName = new LinkedHashMap<>();
@@ -21,7 +21,7 @@ final class Jars {
         }
     }
 
-    /** Returns the name of an engine's own jar, which has its version in it. */
+    /** Returns the name of an engine's own jar, including its version. */
     String own(EngineKind kind) {
         return named(kind.jars().getFirst()).stream()
                 .map(path -> path.getFileName().toString().replaceAll("\\.jar$", ""))

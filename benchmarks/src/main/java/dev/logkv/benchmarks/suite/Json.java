@@ -3,7 +3,7 @@ package dev.logkv.benchmarks.suite;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The way that records are written as JSON here, and read again. */
+/** The JSON mappers: compact for passing results between JVMs, indented for the report. */
 final class Json {
 
     static final JsonMapper LINES = JsonMapper.builder().build();

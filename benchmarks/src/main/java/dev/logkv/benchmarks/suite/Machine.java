@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What a run was made on, in words. */
+/** Describes the hardware, operating system and JVM for the report. */
 final class Machine {
 
     private Machine() {}

@@ -2,7 +2,7 @@ package dev.logkv.benchmarks.suite;
 
 import java.util.List;
 
-/** A page of Markdown as it grows. */
+/** A builder for a Markdown page. */
 final class Markdown {
 
     private final StringBuilder page = new StringBuilder();
@@ -19,7 +19,7 @@ final class Markdown {
         page.append(text).append("\n\n");
     }
 
-    /** Adds a table, whose first row is its head. */
+    /** Adds a table whose first row is the header. */
     void table(List<List<String>> rows) {
         for (int row = 0; row < rows.size(); row++) {
             page.append("| ").append(String.join(" | ", rows.get(row))).append(" |\n");

@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Pictures of what changes over time, and of how latencies are spread; of the last round. */
+/** Draws the report's charts of throughput, disk space and latency, from the last round. */
 final class Pictures {
 
     private static final List<String> OVER_TIME =
             List.of("fillrandom", "overwrite", "sustained", "larger-fill");
 
-    /** Points of a line at most: more is noise to the eye. */
+    /** The maximum number of points on a throughput line. */
     private static final int POINTS_MAX = 200;
 
     private final Request request;
@@ -27,7 +27,7 @@ final class Pictures {
         this.results = results;
     }
 
-    /** Writes all that there is something to show of, and returns the names of the files. */
+    /** Writes the charts that have data, and returns their file names. */
     List<String> write(Path directory) throws IOException {
         var names = new ArrayList<String>();
         for (String workload : Families.workloads()) {
@@ -72,7 +72,7 @@ final class Pictures {
         }
     }
 
-    /** Means of as many slices as make the line a readable one. */
+    /** Averages adjacent time slices to stay within {@link #POINTS_MAX}. */
     private static List<double[]> ratePoints(Measured measured) {
         List<Double> rates = measured.rates();
         int width = Math.max(1, (rates.size() + POINTS_MAX - 1) / POINTS_MAX);
@@ -92,7 +92,7 @@ final class Pictures {
         return space.stream().map(p -> new double[] {p[0], p[1] / 1e6}).toList();
     }
 
-    /** As far out as there were operations. */
+    /** Omits the percentiles that the number of operations cannot resolve. */
     private static List<double[]> latencyPoints(Measured measured) {
         return measured.distribution().stream()
                 .map(p -> new double[] {1 / Math.max(1e-9, 1 - p[0] / 100), p[1]})

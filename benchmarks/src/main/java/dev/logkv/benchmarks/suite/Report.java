@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeSet;
 
-/** What a run has shown: {@code report.md} to read, {@code results.json} with everything. */
+/** Writes the report of a run: {@code report.md}, its charts, and {@code results.json}. */
 final class Report {
 
     private static final String LOGKV = "logkv";
@@ -134,7 +134,9 @@ final class Report {
         return (isCut(kind, workload) ? " \\*" : "") + (smaller ? " \\*\\*" : "");
     }
 
-    /** Whether another engine did notably more operations. Where time is the measure, never. */
+    /**
+     * Returns whether another engine completed over 1% more operations of a fixed-size workload.
+     */
     private boolean isCut(EngineKind kind, String workload) {
         long most =
                 request.engines().stream()
@@ -235,7 +237,7 @@ final class Report {
                 output.resolve("results.json"), Json.PAGES.writeValueAsString(all) + "\n");
     }
 
-    /** Three digits that count, no more. */
+    /** Formats a number with up to two decimals: fewer as it gets larger. */
     static String number(double value) {
         if (value == 0) {
             return "0";

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 
-/** What all engines have shown in all rounds. Medians are over the rounds. */
+/**
+ * The results of all engines in all rounds. Rates, latencies and metrics are medians over the
+ * rounds.
+ */
 final class Results {
 
     private final Map<String, Map<String, List<Measured>>> byEngine = new LinkedHashMap<>();
@@ -33,12 +36,12 @@ final class Results {
         return byEngine;
     }
 
-    /** Returns what an engine has shown of a workload, one element for each round; often none. */
+    /** Returns one result per round, or an empty list if the engine did not run the workload. */
     List<Measured> of(String engine, String workload) {
         return byEngine.getOrDefault(engine, Map.of()).getOrDefault(workload, List.of());
     }
 
-    /** Returns operations a second, if they were measured. */
+    /** Returns the operations per second, if the workload has a rate. */
     OptionalDouble rate(String engine, String workload) {
         return median(
                 of(engine, workload).stream().filter(m -> m.operations() > 0).toList(),
@@ -59,7 +62,7 @@ final class Results {
                 m -> m.figures().getOrDefault(name, 0.0));
     }
 
-    /** Returns whether the time was up for an engine's store before it had all of its entries. */
+    /** Returns whether the workload ran on an incompletely filled store in any round. */
     boolean isOnSmallerStore(String engine, String workload) {
         return of(engine, workload).stream()
                 .anyMatch(measured -> measured.figures().containsKey(Measured.FILLED));

@@ -34,7 +34,7 @@ public final class Suite {
     private final List<Family> families;
     private final Results results = new Results();
 
-    /** Nothing is started any more, and what was is gone. */
+    /** Released when the last child JVM has exited. */
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private Suite(Request request, PrintWriter out) {
@@ -127,7 +127,7 @@ public final class Suite {
                         run(child, round, family, kind);
                     }
                 }
-                // Each time: a long run that is broken off has something to show.
+                // Rewritten after every family, so that an interrupted run leaves a report.
                 new Report(request, results, (System.nanoTime() - began) / 1e9).write();
             }
         }
@@ -163,7 +163,7 @@ public final class Suite {
         out.flush();
     }
 
-    /** When this JVM ends, however that comes. */
+    /** The shutdown hook: stops the child JVM and deletes the stores. */
     private void cleanUp(ChildProcess child, Path work) {
         child.stop();
         try {

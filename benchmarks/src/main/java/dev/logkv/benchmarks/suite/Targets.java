@@ -6,20 +6,20 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 
 /**
- * How fast LogKV wants to be: its rate divided by that of a peer in the same run, at least. And
- * what it allows itself whatever the machine.
+ * Compares LogKV's results with its performance targets: minimum throughput ratios to the peers in
+ * the same run, and upper limits for metrics that do not depend on a peer.
  */
 final class Targets {
 
     private static final String LOGKV = "logkv";
 
-    /** Peers of which the fastest counts. */
+    /** The pure-Java peers; the fastest of them is compared. */
     private static final List<String> BEST_OF = List.of("mvstore", "mapdb", "xodus", "leveldb");
 
-    /** Of these, too. The second takes part with large values only. */
+    /** The faster variant is compared. BlobDB runs only with large values. */
     private static final List<String> ROCKSDB = List.of("rocksdb", "rocksdb-blob");
 
-    /** For some workloads, the ratios to RocksDB, LMDB, the best of the others, Chronicle Map. */
+    /** The minimum ratios to RocksDB, LMDB, the best pure-Java peer and Chronicle Map. */
     private record Target(
             List<String> workloads, double rocksdb, double lmdb, double best, double chronicle) {}
 
@@ -49,7 +49,7 @@ final class Targets {
                     new Target(List.of("larger-put"), 6, 10, 2, NONE),
                     new Target(List.of("sustained"), 8, 5, 5, NONE));
 
-    /** A figure that is to stay at or below a limit. */
+    /** An upper limit for a metric. */
     private record Limit(String workload, String figure, double most) {}
 
     private static final List<Limit> LIMITS =
@@ -74,7 +74,7 @@ final class Targets {
         this.results = results;
     }
 
-    /** Returns the lines of a table: "reached of target" in each cell, in bold where missed. */
+    /** Returns table rows with "result of target" in each cell; misses are bold. */
     List<List<String>> ratios() {
         var rows = new ArrayList<List<String>>();
         rows.add(
@@ -119,7 +119,7 @@ final class Targets {
         return cell(reached, target, reached >= target) + mark;
     }
 
-    /** Returns the lines of a table of the limits that do not depend on a peer. */
+    /** Returns table rows for the upper limits. */
     List<List<String>> limits(long jarBytes) {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("metric", "result of upper limit"));

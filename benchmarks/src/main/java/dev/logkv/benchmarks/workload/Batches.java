@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Fills a store in random order by batches of 100 entries, each whole or not at all. */
+/** Fills a store in random order with atomic batches of 100 entries. */
 final class Batches implements Family {
 
     private static final int SIZE = 100;

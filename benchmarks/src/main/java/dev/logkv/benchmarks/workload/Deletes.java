@@ -4,7 +4,7 @@ import dev.logkv.benchmarks.engine.Capability;
 import java.util.List;
 import java.util.Map;
 
-/** Deletes all entries but one in a thousand, in random order, then scans over what is left. */
+/** Deletes 99.9% of the entries in random order, then scans the rest. */
 final class Deletes implements Family {
 
     private static final int KEPT = 1_000;
@@ -35,7 +35,7 @@ final class Deletes implements Family {
                                 1,
                                 session.plan().limitSeconds(),
                                 (_, meter) -> subject.scan(false, KEPT, meter));
-                // The time of the whole scan, not of each of the few entries that are left.
+                // The total time matters here, not the rate of the few live entries.
                 session.report(Measured.figures(SCAN, Map.of("scan ms", scan.seconds() * 1e3)));
             }
             long put = (long) subject.model().count() * Plan.ENTRY_BYTES;
@@ -43,7 +43,7 @@ final class Deletes implements Family {
         }
     }
 
-    /** The keys are scattered, so the order of the numbers is a random one of the keys. */
+    /** Deletes in entry number order, which is random key order. */
     private static boolean delete(Subject subject, Meter meter) {
         boolean goesOn = true;
         int count = subject.model().count();

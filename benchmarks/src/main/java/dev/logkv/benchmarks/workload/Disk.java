@@ -6,18 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What Linux says of a directory on disk. */
+/** Measures and syncs a directory with the Linux commands {@code du} and {@code sync}. */
 final class Disk {
 
     private Disk() {}
 
-    /** Returns the bytes that the files of a directory take on disk: holes do not count. */
+    /** Returns the allocated size of a directory's files, which excludes holes. */
     static double usedBytes(Path directory) {
         String line = run(List.of("du", "-sk", directory.toString()));
         return Double.parseDouble(line.substring(0, line.indexOf('\t'))) * 1024;
     }
 
-    /** Has the kernel write all that is dirty, so that its counters are complete. */
+    /** Writes back the file system's dirty pages, so that the kernel's counters are complete. */
     static void sync(Path directory) {
         run(List.of("sync", "-f", directory.toString()));
     }
@@ -29,9 +29,9 @@ final class Disk {
             String output =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int exit = process.waitFor();
-            // du complains of files that vanish while it looks, which a merge makes them do.
+            // du also exits with an error when a compaction deletes a file under it.
             if (exit != 0 && output.isEmpty()) {
-                throw new IllegalStateException(command + " exits " + exit);
+                throw new IllegalStateException(command + " exited with code " + exit);
             }
             return output;
         } catch (IOException e) {

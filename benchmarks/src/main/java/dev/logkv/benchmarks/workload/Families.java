@@ -47,12 +47,12 @@ public final class Families {
 
     private Families() {}
 
-    /** Returns all of them. */
+    /** Returns all families. */
     public static List<Family> all() {
         return ALL;
     }
 
-    /** Returns the one with a name. */
+    /** Returns the family with the given name. */
     public static Family named(String name) {
         return ALL.stream()
                 .filter(family -> family.name().equals(name))

@@ -7,36 +7,39 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Workloads that share a store: what one JVM does with it, or several JVMs in turn. */
+/**
+ * A group of workloads that share a store. It runs in one JVM, or in several consecutive steps with
+ * a JVM each.
+ */
 public interface Family {
 
     /** Returns its name. */
     String name();
 
-    /** Returns the names of its workloads, in their order. */
+    /** Returns the names of its workloads, in report order. */
     List<String> workloads();
 
-    /** Returns what an engine has to be able to do for any of it. */
+    /** Returns the capabilities that an engine needs to run it. */
     default Set<Capability> needs() {
         return EnumSet.noneOf(Capability.class);
     }
 
-    /** Returns how many JVMs work on the store, one after the other. */
+    /** Returns the number of JVMs that use the store, one after another. */
     default int steps() {
         return 1;
     }
 
-    /** Returns whether a step is to be killed when it has done its work. */
+    /** Returns whether a step's JVM is killed, instead of exiting, when its work is done. */
     default boolean isKilled(int step) {
         return false;
     }
 
-    /** Returns whether memory, page cache included, is limited. */
+    /** Returns whether it runs with a memory limit that includes the page cache. */
     default boolean isLimited() {
         return false;
     }
 
-    /** Returns whether it is measured, too, what the machine gives at most. */
+    /** Returns whether the hardware baseline, the engine {@code limit}, also runs it. */
     default boolean hasLimit() {
         return false;
     }
@@ -46,21 +49,21 @@ public interface Family {
         return List.of();
     }
 
-    /** Returns flags for the JVM of every engine. */
+    /** Returns JVM flags that apply to every engine. */
     default List<String> jvmFlags() {
         return List.of();
     }
 
-    /** Returns how many bytes of data its store holds at most. */
+    /** Returns the maximum total size of the keys and values in its store. */
     default long dataBytes(Plan plan) {
         return (long) plan.entries() * Plan.ENTRY_BYTES;
     }
 
-    /** Returns the length of its values. */
+    /** Returns its value size. */
     default int valueBytes() {
         return Plan.VALUE_BYTES;
     }
 
-    /** Does the work of a step. */
+    /** Runs one step. */
     void run(Session session, int step) throws IOException;
 }

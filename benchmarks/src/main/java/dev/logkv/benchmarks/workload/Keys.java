@@ -5,16 +5,15 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Keys of 16 bytes that follow from the number of an entry, no two alike: in the order of the
- * numbers, or scattered as if random.
+ * Derives a unique 16-byte key from an entry number.
  *
- * @param scattered whether neighbours in number are strangers in order
+ * @param scattered whether key order is pseudo-random instead of entry number order
  */
 record Keys(boolean scattered) {
 
     static final int BYTES = 16;
 
-    /** Where the numbers begin whose keys are never stored. */
+    /** The first entry number that is never stored. */
     private static final long ABSENT = 1L << 40;
 
     private static final VarHandle LONG =
@@ -32,7 +31,7 @@ record Keys(boolean scattered) {
         return key;
     }
 
-    /** Returns a key that no entry has, in the midst of those that entries have. */
+    /** Returns a key that is never stored; scattered ones sort among the stored keys. */
     byte[] absent(long number) {
         return key(ABSENT + number);
     }
@@ -41,12 +40,12 @@ record Keys(boolean scattered) {
         return key.length == BYTES && entryOf(key) == entry && prefixOf(key) == prefix(entry);
     }
 
-    /** Returns the number of the entry that has a key. */
+    /** Returns the entry number of a key. */
     static long entryOf(byte[] key) {
         return (long) LONG.get(key, Long.BYTES);
     }
 
-    /** Returns what decides the order of keys, as an unsigned number. */
+    /** Returns the first eight bytes, which determine key order, as an unsigned number. */
     static long prefixOf(byte[] key) {
         return (long) LONG.get(key, 0);
     }

@@ -4,12 +4,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Fills and reads a store of large values, fewer of them, and overwrites it with ten times its
- * data.
+ * Fills and reads a store of large values, then overwrites each value ten times on average.
  *
- * @param valueBytes length of each
- * @param numerator how many there are for each entry of small ones: numerator / denominator
- * @param denominator see there
+ * @param valueBytes the size of each value
+ * @param numerator with the denominator, the number of values as a fraction of the plan's entries
+ * @param denominator see the numerator
  */
 record LargeValues(String prefix, int valueBytes, int numerator, int denominator)
         implements Family {

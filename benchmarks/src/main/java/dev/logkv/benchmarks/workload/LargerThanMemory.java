@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A store of four times the memory that the process may take, page cache included: filled in random
- * order, read and overwritten at random.
+ * Fills, reads and overwrites, in random order, a store four times the size of the process's memory
+ * limit. The limit includes the page cache.
  */
 final class LargerThanMemory implements Family {
 
     private static final int TIMES = 4;
 
-    /** Each of these may wait for the device. */
+    /** Divides the number of gets, because each may wait for the disk. */
     private static final int OPERATIONS_SHARE = 4;
 
     @Override
@@ -45,7 +45,7 @@ final class LargerThanMemory implements Family {
             long seed = plan.seed();
             session.measure("larger-get", 1, (_, m) -> subject.read(operations, seed, m));
             long[] puts = {0};
-            // As many as the time allows: what fits into memory would tell nothing.
+            // One put per entry, time permitting: a run that fits into memory would show nothing.
             if (plan.wants("larger-put") || plan.wants("cost after larger-put")) {
                 session.report(
                         session.timed(

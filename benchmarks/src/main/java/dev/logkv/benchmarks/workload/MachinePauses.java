@@ -11,13 +11,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Tells how much of a stall was the machine's. Beside each processor's other threads, a JVM that
- * may run nowhere else looks at the clock every millisecond, until this is closed. It takes no
- * lock, writes no file, and has no garbage to collect. But the threads of a store can take its
- * turns, so only what is longer than such turns counts. One for each processor, because the host of
- * a virtual machine can stop one of them alone.
+ * Detects pauses of the whole machine, so that they can be subtracted from write stalls. Until this
+ * is closed, one JVM per CPU, pinned to it, reads the clock every millisecond without locking, I/O
+ * or garbage. There is one per CPU because a hypervisor can pause a single virtual CPU. Short gaps
+ * are ignored, because the store's own threads can preempt the watcher.
  *
- * <p>All JVMs have the same clock, which counts from the start of the system. That is so on Linux.
+ * <p>Relies on all JVMs sharing the origin of {@link System#nanoTime}, as they do on Linux.
  */
 public final class MachinePauses implements AutoCloseable {
 
@@ -29,7 +28,7 @@ public final class MachinePauses implements AutoCloseable {
 
     private final List<Watcher> watchers = new ArrayList<>();
 
-    /** When each began and ended, once this is closed. */
+    /** The start and end time of each pause; filled by {@link #close}. */
     private final List<long[]> pauses = new ArrayList<>();
 
     private record Watcher(Process process, Path output) {}
@@ -80,12 +79,12 @@ public final class MachinePauses implements AutoCloseable {
         return processors;
     }
 
-    /** The other JVM: ends with its standard input, and prints when each pause began and ended. */
+    /** Runs a watcher until standard input ends, then prints the start and end of each pause. */
     public static void main(String[] args) throws IOException {
         Queue<String> seen = new ConcurrentLinkedQueue<>();
         Thread.ofPlatform().daemon().start(() -> look(seen));
         while (System.in.read() >= 0) {
-            // Nobody writes.
+            // Only the end of the input matters.
         }
         seen.forEach(System.out::println);
     }
@@ -108,7 +107,7 @@ public final class MachinePauses implements AutoCloseable {
             for (Watcher watcher : watchers) {
                 watcher.process.getOutputStream().close();
                 if (watcher.process.onExit().join().exitValue() != 0) {
-                    throw new IOException("a process that looks at the clock has failed");
+                    throw new IOException("a clock watcher process failed");
                 }
                 for (String line : Files.readAllLines(watcher.output)) {
                     String[] pause = line.split(" ");
@@ -122,10 +121,9 @@ public final class MachinePauses implements AutoCloseable {
     }
 
     /**
-     * Returns the longest of some stalls without the time for which the machine stood still. Only
-     * once this is closed.
+     * Returns the longest stall after subtracting machine pauses. Valid only after {@link #close}.
      *
-     * @param stalls when each began and ended, as {@link System#nanoTime} has it
+     * @param stalls the start and end of each stall, from {@link System#nanoTime}
      */
     long longestBeside(List<long[]> stalls) {
         return longestBeside(stalls, pauses);
@@ -136,7 +134,7 @@ public final class MachinePauses implements AutoCloseable {
         for (long[] stall : stalls) {
             long machine = 0;
             for (long[] pause : pauses) {
-                // Several threads may have missed the same time: the longest share counts.
+                // Several watchers may report the same pause, so use only the largest overlap.
                 long both = Math.min(stall[1], pause[1]) - Math.max(stall[0], pause[0]);
                 machine = Math.max(machine, both);
             }

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one workload showed on one engine in one run.
+ * The result of one workload on one engine in one round.
  *
- * @param workload its name
- * @param operations how many were done; for scans, entries
- * @param seconds how long that took
- * @param micros percentiles of the time that one operation took: "p50", "p99", "p99.9", "max";
- *     empty when operations were not timed one by one
- * @param figures what else was measured, by name with the unit last
- * @param rates operations a second, one figure for each slice of the time
- * @param sliceSeconds length of a slice
- * @param distribution micros at percentiles, for a picture: pairs of a percentile and micros
- * @param space bytes on disk at moments: pairs of seconds and bytes
+ * @param workload the workload's name
+ * @param operations the number of operations, or of entries for a full scan
+ * @param seconds the elapsed time
+ * @param micros latency percentiles: "p50", "p99", "p99.9", "max"; empty if operations were not
+ *     timed individually
+ * @param figures other metrics by name
+ * @param rates the operations per second in each time slice
+ * @param sliceSeconds the length of a time slice
+ * @param distribution pairs of a percentile and its latency in microseconds, for the chart
+ * @param space pairs of seconds and bytes on disk, for the chart
  */
 public record Measured(
         String workload,
@@ -29,15 +29,15 @@ public record Measured(
         List<double[]> distribution,
         List<double[]> space) {
 
-    /** The figure that a workload has on a store that got only a part of its entries in time. */
+    /** The metric that marks an incomplete fill; its value is the fraction of entries written. */
     public static final String FILLED = "filled";
 
-    /** Returns operations a second. */
+    /** Returns the operations per second. */
     public double rate() {
         return operations / seconds;
     }
 
-    /** Makes one that has nothing but figures. */
+    /** Creates a result that has only metrics. */
     public static Measured figures(String workload, Map<String, Double> figures) {
         return total(workload, 0, 0, figures);
     }
@@ -57,7 +57,7 @@ public record Measured(
                 List.of());
     }
 
-    /** Returns this with other figures beside those it has. */
+    /** Returns a copy with additional metrics and the given disk space samples. */
     public Measured with(Map<String, Double> more, List<double[]> spaceOverTime) {
         var all = new TreeMap<>(figures);
         all.putAll(more);

@@ -8,15 +8,15 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Times the operations of one thread, each from the end of the one before: one look at the clock
- * for each, and no pause that falls between two goes unseen. What it costs to make keys and values
- * and to check answers is therefore in every figure, for all engines alike.
+ * Records the latencies and throughput of one thread. Each operation is timed from the end of the
+ * previous one, so there is one clock read per operation and no pause is missed. The times
+ * therefore include generating the input and checking the result. Not thread-safe.
  */
 final class Meter {
 
     private static final long LONGEST_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** What takes longer is remembered one by one. */
+    /** Operations that take at least this long are recorded individually as stalls. */
     private static final long STALL_NANOS = 5_000_000;
 
     private final Histogram histogram = new Histogram(1, LONGEST_NANOS, 3);
@@ -30,7 +30,7 @@ final class Meter {
     private long operations;
     private long operationsBefore;
 
-    /** Begins now. */
+    /** Starts the clock. */
     Meter(long limitNanos, long sliceNanos) {
         this.sliceNanos = sliceNanos;
         this.begin = System.nanoTime();
@@ -44,12 +44,12 @@ final class Meter {
         return new Meter(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
     }
 
-    /** Takes note of an operation that has just ended; false when the time is up. */
+    /** Records an operation that has just ended; returns false when the time limit is reached. */
     boolean lap() {
         return lap(1);
     }
 
-    /** The same for one that counts as several. */
+    /** Like {@link #lap()}, for one latency sample that counts as several operations. */
     boolean lap(int count) {
         long now = System.nanoTime();
         histogram.recordValue(Math.clamp(now - last, 1, LONGEST_NANOS));
@@ -66,17 +66,17 @@ final class Meter {
         return now < deadline;
     }
 
-    /** Returns whether the time was not up when the last operation ended. */
+    /** Returns whether the last operation ended before the time limit. */
     boolean isTimeLeft() {
         return last < deadline;
     }
 
-    /** Returns when each of the longest operations began and ended. */
+    /** Returns the start and end time of each stall. */
     List<long[]> stalls() {
         return stalls;
     }
 
-    /** Puts together what the meters of all threads have seen. */
+    /** Combines the meters of all threads into one result. */
     static Measured measured(String workload, List<Meter> meters) {
         Meter first = meters.getFirst();
         Histogram all = new Histogram(1, LONGEST_NANOS, 3);

@@ -12,7 +12,7 @@ final class Mix {
         return z ^ (z >>> 31);
     }
 
-    /** Returns a number below a limit that follows from a seed and a step. */
+    /** Returns a pseudo-random number below a limit, determined by a seed and a step. */
     static long below(long limit, long seed, long step) {
         return Math.unsignedMultiplyHigh(of(seed ^ of(step)), limit);
     }

@@ -4,15 +4,15 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * What a store has to hold: entries 0 to a count, each in a generation. Two bytes an entry.
+ * The expected contents of a store: a generation number for each entry, in two bytes.
  *
- * <p>An entry is written by one thread only, which raises its generation after the put. Another
- * thread that reads it sees the generation that was acknowledged before its read, or one that was
- * during the read, or the next one, which is put and not yet acknowledged.
+ * <p>Each entry has a single writer thread, which increments the generation after its put returns.
+ * A concurrent reader may see the generation acknowledged before its read, any acknowledged during
+ * it, or the next one, which is written but not yet acknowledged.
  *
- * <p>A value names the lower byte of its generation. That is not enough for the model: a thread
- * that reads may be stopped for milliseconds, and a frequent entry gets some hundred generations
- * meanwhile. Two bytes are, for a second or so.
+ * <p>A value contains only the low byte of its generation. The model needs two, because a hot entry
+ * can advance by hundreds of generations while a reader is descheduled for milliseconds. Two bytes
+ * last for about a second.
  */
 final class Model {
 
@@ -25,7 +25,7 @@ final class Model {
         this.generations = new short[capacity];
     }
 
-    /** Returns how many entries there are without a gap: those that any thread may read. */
+    /** Returns the number of consecutive entries, from 0, that any thread may read. */
     int count() {
         return count;
     }
@@ -44,18 +44,18 @@ final class Model {
         GENERATION.setRelease(generations, (int) entry, generation);
     }
 
-    /** Returns the generation after the one that an entry has. */
+    /** Returns the generation of the entry's next put. */
     short next(long entry) {
         return (short) (generation(entry) + 1);
     }
 
     /**
-     * Returns whether a value may be what a read sees beside a writer. Any may where 255
-     * generations were acknowledged during the read.
+     * Returns whether a read that ran concurrently with a writer saw a valid generation. Any is
+     * valid if 255 generations were acknowledged during the read.
      *
-     * @param shown the byte that the value names
-     * @param before the generation that was acknowledged before the read
-     * @param after the one that was acknowledged after it
+     * @param shown the generation byte in the value
+     * @param before the generation acknowledged before the read
+     * @param after the generation acknowledged after the read
      */
     static boolean isBetween(byte shown, short before, short after) {
         int ahead = (shown - before) & 0xff;

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Fills a store in random order, reads it in every way, writes it again, and asks what it costs.
+ * Fills a store in random order, runs gets, scans and seeks on it, and overwrites it. Reports space
+ * and write amplification after the fill and after the overwrite.
  */
 final class PointsAndScans implements Family {
 
     private static final int SEEK_LENGTH = 50;
 
-    /** A seek with its entries takes as long as some ten gets. */
+    /** Divides the number of seeks, because one takes about as long as ten gets. */
     private static final int SEEK_SHARE = 10;
 
     @Override
@@ -47,7 +48,7 @@ final class PointsAndScans implements Family {
         try (Subject subject = Subject.open(session, true, Plan.VALUE_BYTES, entries)) {
             session.fill("fillrandom", subject, entries);
             long live = (long) subject.model().count() * Plan.ENTRY_BYTES;
-            if (!plan.wants("cost after fill")) { // which waits, too, and says how long
+            if (!plan.wants("cost after fill")) { // that workload settles and times it
                 session.settle(subject.engine());
             }
             session.reportCost("cost after fill", subject.engine(), live, live, Map.of());

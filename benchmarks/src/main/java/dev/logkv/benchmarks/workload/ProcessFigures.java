@@ -6,21 +6,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What Linux says of this process. Zeros on other systems.
+ * The memory and I/O counters of this process, from {@code /proc}. All zero on systems other than
+ * Linux.
  *
- * @param residentBytes resident memory, with the pages of the page cache that are mapped
- * @param anonymousBytes resident memory that is not of the page cache: heap, memtables, and the JVM
- *     itself
- * @param writtenBytes what the process made dirty or wrote past the page cache since its start,
- *     through mappings too
- * @param readBytes what was fetched from the device for it
+ * @param residentBytes resident memory, including mapped page cache
+ * @param anonymousBytes resident memory outside the page cache: heap, memtables and the JVM itself
+ * @param writtenBytes bytes dirtied in the page cache, also through mappings, or written directly
+ * @param readBytes bytes read from disk
  */
 record ProcessFigures(long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
 
     private static final Path MEMORY = Path.of("/proc/self/smaps_rollup");
     private static final Path IO = Path.of("/proc/self/io");
 
-    /** Returns the figures as they are now. */
+    /** Returns the current counters. */
     static ProcessFigures now() {
         return new ProcessFigures(
                 figure(MEMORY, "Rss:") * 1024,

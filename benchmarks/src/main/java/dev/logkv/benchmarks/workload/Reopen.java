@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Opens a large store after it was closed, and again after a process that was writing to it was
- * killed; each in a JVM of its own. Opening ends with the first value. Then entries are read, and
- * after the kill all that was acknowledged: an engine that claims to keep it fails when it does
- * not, of the others the loss is a figure.
+ * Measures the time from opening a large store to its first get, in a new JVM: after a clean close,
+ * and after a writer was killed. Then verifies a sample of entries and every write acknowledged
+ * before the kill. Lost writes fail the run if the engine promises to keep them, and are a metric
+ * otherwise.
  */
 final class Reopen implements Family {
 
     private static final String CLOSED = "open after close";
     private static final String KILLED = "open after kill -9";
 
-    /** What is overwritten before the kill, at most: it is more than a memtable of LogKV holds. */
+    /** The maximum number of entries that are overwritten before the kill. */
     private static final int REWRITTEN_MAX = 200_000;
 
     private static final int VERIFIED = 10_000;
@@ -59,7 +59,7 @@ final class Reopen implements Family {
             }
             case 1 -> reopen(session, CLOSED, keys, values, 0);
             case 2 -> {
-                // Left open: this process is killed now.
+                // Left open, because this process is about to be killed.
                 Engine engine = open(session);
                 for (int entry = 0; entry < rewritten; entry++) {
                     engine.put(keys.key(entry), values.value(entry, (byte) 1));
@@ -105,8 +105,8 @@ final class Reopen implements Family {
             if (!mayLose) {
                 throw e;
             }
-            // What a store that was never synced may do after a crash: not open, or fail in a read.
-            System.err.println("does not survive the kill: " + e);
+            // An engine without crash safety may fail to open or to read.
+            System.err.println("the store is unusable after the kill: " + e);
             figures.put("unusable", 1.0);
         }
         session.report(Measured.figures(workload, Map.copyOf(figures)));

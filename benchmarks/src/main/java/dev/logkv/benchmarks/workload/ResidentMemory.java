@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a filled store takes of memory that is not page cache: the growth of the process from before
- * it was opened, after the garbage is collected and given back. The benchmark's own model of it,
- * two bytes an entry, is there before.
+ * Measures a filled store's memory outside the page cache, as the growth of the process after
+ * garbage collection. The benchmark's own model is allocated first, so it does not count.
  */
 final class ResidentMemory implements Family {
 

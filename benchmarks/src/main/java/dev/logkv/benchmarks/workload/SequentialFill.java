@@ -2,7 +2,7 @@ package dev.logkv.benchmarks.workload;
 
 import java.util.List;
 
-/** Puts in the order of the keys. */
+/** Fills a store in key order. */
 final class SequentialFill implements Family {
 
     @Override

@@ -15,7 +15,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** One engine, one directory, one JVM: runs the loops of workloads and hands on what they show. */
+/**
+ * The context of a family in a measured JVM: one engine and one directory. Times the workloads'
+ * loops and reports those that the plan selects.
+ */
 public final class Session {
 
     private static final long SLICE_NANOS = 100_000_000;
@@ -32,14 +35,12 @@ public final class Session {
     private final Consumer<Measured> results;
     private double filled = 1;
 
-    /** What one thread does: a loop that ends when its meter says that the time is up. */
+    /** The work of one thread. It must stop when its meter reports the time limit. */
     interface Loop {
         void run(int thread, Meter meter);
     }
 
-    /**
-     * @param results is told of each workload as soon as it is done
-     */
+    /** Creates a session that passes each result to a consumer as soon as it is complete. */
     public Session(EngineKind kind, Path directory, Plan plan, Consumer<Measured> results) {
         this.kind = kind;
         this.directory = directory;
@@ -72,14 +73,14 @@ public final class Session {
     }
 
     /**
-     * Fills an empty store, as far as the time allows: this is done also if it is not wanted
-     * itself.
+     * Fills an empty store, even if the fill is not a selected workload. Runs to completion unless
+     * the plan has a fill time limit.
      */
     void fill(String workload, Subject subject, int entries) {
         fill(workload, subject, entries, (_, meter) -> subject.fill(entries, meter));
     }
 
-    /** Fills an empty store in some other way. */
+    /** Fills an empty store with a custom loop. */
     void fill(String workload, Subject subject, int entries, Loop loop) {
         double limit = plan.fillSeconds() > 0 ? plan.fillSeconds() : UNLIMITED_SECONDS;
         Measured measured = timed(workload, 1, limit, loop);
@@ -87,16 +88,13 @@ public final class Session {
         report(measured);
     }
 
-    /**
-     * Measures a workload that only reads, if it is wanted, once its code is compiled: it is done
-     * before, again and again for a while.
-     */
+    /** Warms up and then measures a repeatable workload, if it is selected. */
     void measureWarm(String workload, int threads, Loop loop) {
         warmUp(workload, threads, loop);
         measure(workload, threads, loop);
     }
 
-    /** Does what a workload does, again and again for a while, if it is wanted. */
+    /** Repeats a loop for the warm-up time, if the workload is selected. */
     void warmUp(String workload, int threads, Loop loop) {
         if (plan.wants(workload)) {
             timed(
@@ -111,19 +109,19 @@ public final class Session {
         }
     }
 
-    /** Measures a workload, if it is wanted. */
+    /** Measures a workload, if it is selected. */
     void measure(String workload, int threads, Loop loop) {
         if (plan.wants(workload)) {
             report(timed(workload, threads, plan.limitSeconds(), loop));
         }
     }
 
-    /** Measures what later workloads rely on: it is done also if it is not wanted itself. */
+    /** Runs a workload that later ones depend on, even if it is not selected. */
     void prepare(String workload, Loop loop) {
         report(timed(workload, 1, plan.limitSeconds() * PREPARE_FACTOR, loop));
     }
 
-    /** Runs loops, one on each thread, until they end or the time is up. */
+    /** Runs a loop on each thread until it ends or reaches the time limit. */
     Measured timed(String workload, int threads, double limitSeconds, Loop loop) {
         long limit = (long) (limitSeconds * 1e9);
         if (threads == 1) {
@@ -152,9 +150,7 @@ public final class Session {
         return Meter.measured(workload, meters);
     }
 
-    /**
-     * Hands on what was measured, if it is wanted; says so if it was on a store of another size.
-     */
+    /** Reports a result if its workload is selected, and marks it if the fill was incomplete. */
     void report(Measured measured) {
         if (!plan.wants(measured.workload())) {
             return;
@@ -170,14 +166,14 @@ public final class Session {
         report(Measured.figures(workload, figures));
     }
 
-    /** Waits until the engine is at rest, and returns the seconds that it took. */
+    /** Waits until the engine is idle, and returns the seconds that took. */
     double settle(Engine engine) {
         long began = System.nanoTime();
         engine.settle();
         return Math.max(0, (System.nanoTime() - began) / 1e9 - engine.watchSeconds());
     }
 
-    /** Leaves the store alone, so that it gives back what it keeps for a while. */
+    /** Leaves the store idle, so that it can reclaim space that it keeps for a while. */
     void rest() {
         sleep(plan.restSeconds());
     }
@@ -194,10 +190,10 @@ public final class Session {
     }
 
     /**
-     * Reports what a store costs once it is at rest.
+     * Waits until the store is idle, then reports its space and write amplification.
      *
-     * @param liveBytes keys and values that it holds
-     * @param putBytes keys and values that were put, overwritten ones included
+     * @param liveBytes the size of the live keys and values
+     * @param putBytes the size of all keys and values written, including overwritten ones
      */
     void reportCost(
             String workload,

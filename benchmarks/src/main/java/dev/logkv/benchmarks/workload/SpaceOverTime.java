@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at the space on disk now and then, on a thread of its own, until it is closed. */
+/** Samples a directory's disk usage on a background thread until it is closed. */
 final class SpaceOverTime implements AutoCloseable {
 
     private static final int SAMPLES_MAX = 120;
@@ -15,9 +15,7 @@ final class SpaceOverTime implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Thread thread;
 
-    /**
-     * @param seconds about how long it will take
-     */
+    /** Starts sampling, at an interval that suits the expected duration in seconds. */
     SpaceOverTime(Path directory, double seconds) {
         long everyMillis = Math.max(500, (long) (seconds * 1000 / SAMPLES_MAX));
         long began = System.nanoTime();
@@ -54,12 +52,12 @@ final class SpaceOverTime implements AutoCloseable {
         }
     }
 
-    /** Returns pairs of seconds and bytes. Only once this is closed. */
+    /** Returns pairs of seconds and bytes. Valid only after {@link #close}. */
     List<double[]> points() {
         return points;
     }
 
-    /** Returns the most that it saw. Only once this is closed. */
+    /** Returns the largest sample. Valid only after {@link #close}. */
     double mostBytes() {
         return points.stream().mapToDouble(point -> point[1]).max().orElse(0);
     }

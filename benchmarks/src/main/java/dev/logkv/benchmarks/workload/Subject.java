@@ -7,12 +7,12 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store under measurement with the model of what it has to hold. Each answer is checked; the
- * first one that is wrong ends the run.
+ * A store under test, with a model of its expected contents. Every read is checked, and the first
+ * wrong result fails the run.
  */
 record Subject(Engine engine, Keys keys, Values values, Model model) implements AutoCloseable {
 
-    /** Entries of a scan between two looks at the clock: one look costs as much as an entry. */
+    /** Entries scanned per clock read, which costs about as much as one entry. */
     private static final int SCAN_LAP = 64;
 
     static Subject open(Session session, boolean scattered, int valueBytes, int capacity) {
@@ -41,7 +41,7 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
         }
     }
 
-    /** Puts entries from 0 on that are not there yet, as many as the time allows. */
+    /** Inserts entries from number 0 until all are written or the meter's time limit is reached. */
     void fill(int entries, Meter meter) {
         int entry = 0;
         boolean goesOn = true;
@@ -77,12 +77,12 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
         }
     }
 
-    /** Gets keys that are not there. */
+    /** Gets absent keys. */
     void readMissing(long operations, long seed, Meter meter) {
         for (long i = 0; i < operations; i++) {
             long number = Mix.below(Integer.MAX_VALUE, seed, i);
             if (engine.get(keys.absent(number)) != null) {
-                throw new IllegalStateException("there is a value of the absent key " + number);
+                throw new IllegalStateException("a get returned a value for absent key " + number);
             }
             if (!meter.lap()) {
                 return;
@@ -96,7 +96,7 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
         model.setGeneration(entry, generation);
     }
 
-    /** Gets an entry that nobody writes meanwhile. */
+    /** Gets and checks an entry that no other thread is writing. */
     void check(long entry) {
         byte[] value = get(entry);
         byte generation = (byte) model.generation(entry);
@@ -133,9 +133,9 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
     }
 
     /**
-     * Walks over all entries, each of which has to be there once, in order and in its generation.
+     * Scans the store and checks that each entry appears once, in order, in its latest generation.
      *
-     * @param every only entries whose number it divides are there
+     * @param every only entries whose number is a multiple of this are live
      */
     void scan(boolean reversed, int every, Meter meter) {
         scan(reversed, entry -> entry % every == 0, meter);
@@ -196,7 +196,7 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
         }
     }
 
-    /** Seeks an entry that is there, and reads on. */
+    /** Seeks to an existing entry and scans up to {@code length} entries from it. */
     void seek(long entry, int length) {
         byte[] from = keys.key(entry);
         try (EntryCursor cursor = engine.scan(from, false)) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Random overwrites of a filled store for minutes: the rate over time, how long a writer stands
- * still at most, what is written to the device for each byte that is put, and the space on disk.
+ * Overwrites random entries of a filled store for minutes. Reports throughput over time, the
+ * longest write stall, and write and space amplification.
  */
 final class SustainedOverwrite implements Family {
 

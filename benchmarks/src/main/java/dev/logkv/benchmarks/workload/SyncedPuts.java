@@ -6,12 +6,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Puts that are on the device when they return, by 1, 2 and 8 threads. */
+/** Measures puts that are durable when they return, with 1, 2 and 8 threads. */
 final class SyncedPuts implements Family {
 
     private static final List<Integer> THREADS = List.of(1, 2, 8);
 
-    /** So that none of the engines waits for a device for minutes. */
+    /** Limits the run time, because every put waits for an fsync. */
     private static final int PUTS_MAX = 20_000;
 
     @Override

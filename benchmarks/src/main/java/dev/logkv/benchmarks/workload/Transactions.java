@@ -10,9 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that read one value and write it: of random entries by one thread, and of few
- * entries by several threads, which conflict all the time. Each adds one to a counter, and in the
- * end none may have been lost. The same without a transaction, a get and a put, comes first.
+ * Measures read-modify-write transactions: on random keys with one thread, and on a few hot keys
+ * with several. Each increments a counter, and the hot counters are checked for lost updates. A
+ * plain get and put is measured first as the baseline.
  */
 final class Transactions implements Family {
 
@@ -115,7 +115,7 @@ final class Transactions implements Family {
         }
     }
 
-    /** Returns a value whose first eight bytes count one more. */
+    /** Returns a value with the counter in its first eight bytes incremented. */
     private static byte[] next(byte @Nullable [] value) {
         long count = value == null ? 0 : ByteBuffer.wrap(value).getLong();
         byte[] next = new byte[Plan.VALUE_BYTES];

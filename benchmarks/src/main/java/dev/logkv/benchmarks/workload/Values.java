@@ -9,16 +9,16 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values that follow from the number of an entry and a generation: both in clear, then bytes that
- * do not compress, from a place in a pool that depends on both. Made by one copy and checked by one
- * comparison, so that little of what is measured is the benchmark itself.
+ * Derives a value from an entry number and a generation. Both form its header, followed by
+ * incompressible bytes from a random pool. Creating a value is one copy and checking it is one
+ * comparison, which keeps the benchmark's overhead small.
  */
 final class Values {
 
-    /** The number of the entry and the generation. */
+    /** The size of the entry number and the generation. */
     static final int HEADER_BYTES = Long.BYTES + 1;
 
-    /** Places in the pool: it stays in the processor's second cache with values of usual size. */
+    /** The number of start offsets in the pool; small enough for the L2 cache. */
     private static final int PLACES = 1 << 16;
 
     private static final VarHandle LONG =
@@ -30,7 +30,7 @@ final class Values {
     Values(int bytes, long seed) {
         if (bytes < HEADER_BYTES) {
             throw new IllegalArgumentException(
-                    "values of %s bytes, at least %s".formatted(bytes, HEADER_BYTES));
+                    "value size is %s; must be at least %s".formatted(bytes, HEADER_BYTES));
         }
         this.bytes = bytes;
         this.pool = new byte[PLACES + bytes];
@@ -54,7 +54,7 @@ final class Values {
         return value;
     }
 
-    /** Returns whether an array is the value of an entry in the generation that it names. */
+    /** Returns whether an array is an intact value of an entry, in any generation. */
     boolean isValueOf(long entry, byte[] value) {
         if (value.length != bytes || (long) LONG.get(value, 0) != entry) {
             return false;
@@ -75,12 +75,12 @@ final class Values {
         return value;
     }
 
-    /** Returns the generation that a value names. */
+    /** Returns the generation in a value's header. */
     static byte generationOf(byte[] value) {
         return value[Long.BYTES];
     }
 
-    /** Returns the number of the entry that a value names. */
+    /** Returns the entry number in a value's header. */
     static long entryOf(byte[] value) {
         return (long) LONG.get(value, 0);
     }

@@ -4,12 +4,12 @@ import dev.logkv.benchmarks.engine.Capability;
 import java.util.List;
 
 /**
- * The core workloads of YCSB, A to F, by two threads with a Zipf distribution of 0.99: after B.
- * Cooper and others, "Benchmarking cloud serving systems with YCSB" (2010), in the order that it
- * asks for, except that E comes last, on the same store.
+ * The YCSB core workloads A to F, with two threads and a Zipf distribution of 0.99 (Cooper et al.,
+ * "Benchmarking cloud serving systems with YCSB", 2010). They run in YCSB's recommended order,
+ * except that E runs last on the same store.
  *
- * <p>Each thread writes entries of its own, those whose number leaves its own remainder, and reads
- * all: so there is one right answer, or two while a put is under way.
+ * <p>The threads write disjoint entries, partitioned by entry number, and read all of them. So a
+ * read has one correct result, or two while a put is in progress.
  */
 final class Ycsb implements Family {
 
@@ -18,7 +18,7 @@ final class Ycsb implements Family {
     private static final int THREADS = 2;
     private static final int SCAN_LENGTH_MAX = 100;
 
-    /** Picks that are drawn before the clock runs; then they come again. */
+    /** The maximum number of ranks drawn before timing starts; they are reused cyclically. */
     private static final int PICKS_MAX = 1 << 20;
 
     private enum Verb {
@@ -30,7 +30,7 @@ final class Ycsb implements Family {
         SCAN
     }
 
-    /** What a workload does mostly, what it does else, and how many of 100 operations that is. */
+    /** An operation mix; {@code share} is the percentage of the other operation. */
     private record Workload(String name, Verb main, Verb other, int share) {}
 
     private static final List<Workload> WORKLOADS =
@@ -60,7 +60,7 @@ final class Ycsb implements Family {
     @Override
     public void run(Session session, int step) {
         Plan plan = session.plan();
-        // Two workloads insert, one in twenty operations; half the operations for the threads each.
+        // Leaves room for D and E, in which 5% of the operations are inserts.
         int capacity = plan.entries() + plan.operations() / 5 + 1024;
         try (Subject subject = Subject.open(session, true, Plan.VALUE_BYTES, capacity)) {
             session.fill("ycsb-load", subject, plan.entries());
@@ -78,7 +78,7 @@ final class Ycsb implements Family {
         if (!plan.wants(workload.name)) {
             return;
         }
-        // A scan takes as long as some ten gets.
+        // A scan takes about as long as ten gets.
         long operations = plan.operations() / THREADS / (workload.main == Verb.SCAN ? 10 : 1);
         var clients = new Client[THREADS];
         for (int thread = 0; thread < THREADS; thread++) {
@@ -118,7 +118,7 @@ final class Ycsb implements Family {
             }
         }
 
-        /** Only what the workload does mostly, which is some way to read. */
+        /** Runs only the main operation, which is always a read. */
         void warmUp(Meter meter) {
             for (int i = 0; i < ranks.length; i++) {
                 act(workload.main, i);
@@ -140,7 +140,7 @@ final class Ycsb implements Family {
 
         private void act(Verb verb, long i) {
             int rank = ranks[(int) (i & (ranks.length - 1))];
-            // The frequent ones lie scattered over all entries, the same for all threads.
+            // Scatters the hot entries over the key space, identically for all threads.
             long entry = Mix.below(count, 1, rank);
             switch (verb) {
                 case READ -> subject.checkShared(entry);
@@ -167,7 +167,7 @@ final class Ycsb implements Family {
             inserted++;
         }
 
-        /** The entry that this thread has inserted last, or one that it might have. */
+        /** Returns this thread's last inserted entry, or a loaded one before its first insert. */
         private long newest() {
             return count + (long) (inserted - 1) * THREADS + thread;
         }

@@ -3,9 +3,9 @@ package dev.logkv.benchmarks.workload;
 import java.util.SplittableRandom;
 
 /**
- * Ranks of a Zipf distribution: rank k comes with a probability in proportion to 1 / (k + 1)^s. By
- * rejection-inversion, after W. Hörmann and G. Derflinger, "Rejection-inversion to generate
- * variates from monotone discrete distributions" (1996): no sum over all ranks is needed.
+ * Generates Zipf-distributed ranks: the probability of rank k is proportional to 1 / (k + 1)^s.
+ * Uses rejection-inversion, which needs no sum over all ranks (W. Hörmann and G. Derflinger,
+ * "Rejection-inversion to generate variates from monotone discrete distributions", 1996).
  */
 final class Zipf {
 
@@ -16,10 +16,7 @@ final class Zipf {
     private final double squeeze;
     private final SplittableRandom random;
 
-    /**
-     * @param count how many ranks there are, at least 1
-     * @param exponent the skew, not 1
-     */
+    /** Creates a generator for at least one rank. The exponent must not be 1. */
     Zipf(long count, double exponent, long seed) {
         this.count = count;
         this.exponent = exponent;
@@ -29,7 +26,7 @@ final class Zipf {
         this.random = new SplittableRandom(seed);
     }
 
-    /** Returns the next rank, 0 to the count, exclusive; 0 comes most often. */
+    /** Returns the next rank, from 0 to the count, exclusive; 0 is the most frequent. */
     long next() {
         while (true) {
             double u = last + random.nextDouble() * (first - last);

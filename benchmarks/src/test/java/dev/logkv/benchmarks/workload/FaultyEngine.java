@@ -9,17 +9,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory whose map a test can damage. */
+/** An in-memory engine whose contents a test can corrupt. */
 final class FaultyEngine implements Engine {
 
     final TreeMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** What another thread does while a get is under way, before it looks and after it. */
+    /** Simulates a concurrent writer just before and just after the lookup of a get. */
     Runnable beforeGet = () -> {};
 
     Runnable afterGet = () -> {};
 
-    /** Whether scans come out in the wrong direction. */
+    /** Whether scans run in the wrong direction. */
     boolean reversesScans;
 
     @Override
@@ -56,12 +56,12 @@ final class FaultyEngine implements Engine {
 
     @Override
     public void settle() {
-        // Nothing is done in the background.
+        // There is no background work.
     }
 
     @Override
     public void close() {
-        // It holds nothing.
+        // There is nothing to release.
     }
 
     private static final class Scan implements EntryCursor {
@@ -97,7 +97,7 @@ final class FaultyEngine implements Engine {
 
         @Override
         public void close() {
-            // It holds nothing.
+            // There is nothing to release.
         }
     }
 }

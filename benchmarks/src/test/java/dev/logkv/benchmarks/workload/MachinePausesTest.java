@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is left of a stall when the machine stood still for a part of it. */
+/** Subtracting machine pauses from write stalls. */
 class MachinePausesTest {
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A benchmark of a store that gives wrong answers has to fail. */
+/** A benchmark must fail when the store returns wrong results. */
 class SubjectTest {
 
     private static final int ENTRIES = 1_000;

@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /**
- * Puts of 16-byte keys and 100-byte values in native memory, as a segment of the log holds them.
+ * Encoded puts of 16-byte keys and 100-byte values in native memory, laid out as in a log segment.
  */
 public final class Entries implements AutoCloseable {
 
@@ -20,9 +20,7 @@ public final class Entries implements AutoCloseable {
     private final long[] offsets;
     private final long[] ends;
 
-    /**
-     * @param scattered whether keys come in random order, or in their own
-     */
+    /** Creates entries in random key order if {@code scattered}, and in key order otherwise. */
     public Entries(int count, boolean scattered) {
         this.bytes = arena.allocate((long) count * ENTRY_BYTES_MAX + 64, 64);
         this.offsets = new long[count];
@@ -44,7 +42,7 @@ public final class Entries implements AutoCloseable {
         }
     }
 
-    /** Returns the memory in which they lie. */
+    /** Returns the memory that holds the entries. */
     public MemorySegment bytes() {
         return bytes;
     }
@@ -59,12 +57,12 @@ public final class Entries implements AutoCloseable {
         return ends[entry];
     }
 
-    /** Returns the scattered key of an entry; of numbers that are not there, an absent key. */
+    /** Returns the pseudo-random key of an entry; numbers beyond the count give absent keys. */
     public static byte[] key(long entry) {
         return ByteBuffer.allocate(16).putLong(Misses.mix(entry)).putLong(entry).array();
     }
 
-    /** Returns the key of an entry in the order of the numbers. */
+    /** Returns a key that sorts by entry number. */
     public static byte[] ordered(long entry) {
         return ByteBuffer.allocate(16).putLong(entry).putLong(entry).array();
     }

@@ -5,9 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Memory too large for the caches, walked through at random: the floor of everything that has to
- * look something up. Each step depends on what the one before has read, so that no two overlap, as
- * those of one lookup do not.
+ * Generates cache misses by random access to memory larger than the CPU caches: the floor of any
+ * lookup. Each read depends on the previous one, so the misses cannot overlap, just as in a lookup.
  */
 public final class Misses implements AutoCloseable {
 
@@ -16,7 +15,7 @@ public final class Misses implements AutoCloseable {
     private final long words;
     private long state = 1;
 
-    /** Takes memory of a size in bytes, of which every page is there. */
+    /** Allocates this many bytes and touches every page. */
     public Misses(long bytes) {
         this.memory = arena.allocate(bytes, 64);
         this.words = bytes / Long.BYTES;
@@ -40,7 +39,7 @@ public final class Misses implements AutoCloseable {
         return Math.unsignedMultiplyHigh(random, words);
     }
 
-    /** Returns a number that looks random: the mixing of SplitMix64. */
+    /** Returns a pseudo-random number: the mixing function of SplitMix64. */
     public static long mix(long number) {
         long z = number + 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -1,6 +1,6 @@
 /**
- * Physical floors: what the machine takes at least. The micro-benchmarks themselves sit in the
- * packages that they measure, as tests do.
+ * Test data and hardware floors for the JMH micro-benchmarks. Like tests, the benchmarks themselves
+ * are in the packages that they measure.
  */
 @NullMarked
 package dev.logkv.benchmarks.micro;

@@ -20,8 +20,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A step of a merge: of four sources that alternate at random, and of one large source with three
- * small ones, as a store has them. Floor: a step over the same operations in one source.
+ * Measures one step of a merging cursor over four sources: equally large and randomly interleaved,
+ * or one large and three small as in a typical store. The floor is a step over the same operations
+ * in a single source.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -33,7 +34,7 @@ public class MergeBenchmark {
 
     private static final int ENTRIES = 200_000;
 
-    /** How many of 100 operations are in the first source. */
+    /** The percentage of operations in the first source. */
     @Param({"25", "97"})
     private int share;
 
@@ -42,7 +43,7 @@ public class MergeBenchmark {
     private EntryCursor cursor;
     private Source single;
 
-    /** A source that shows some of the entries in order, then all over again. */
+    /** A cursor over a sorted subset of the entries. */
     private static final class Source implements EntryCursor {
 
         private final Entries entries;
@@ -75,7 +76,7 @@ public class MergeBenchmark {
         }
     }
 
-    /** Deals the entries out. */
+    /** Distributes the entries over the sources. */
     @Setup
     public void setUp() {
         entries = new Entries(ENTRIES, false);
@@ -115,7 +116,7 @@ public class MergeBenchmark {
         return new Source(entries, all);
     }
 
-    /** One step of the merge; begins again at the end. */
+    /** Advances the merging cursor, restarting it at the end. */
     @Benchmark
     public long step() {
         if (!cursor.next()) {

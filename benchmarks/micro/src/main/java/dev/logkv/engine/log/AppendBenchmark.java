@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Puts a record together and copies it to the end of a segment. Floor: the same bytes checksummed
- * and copied.
+ * Measures encoding a record and appending it to a segment. The floor is a checksum and a copy of
+ * the same bytes.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -44,14 +44,14 @@ public class AppendBenchmark {
     private MemorySegment segment;
     private long at;
 
-    /** Takes a segment of which every page is there. */
+    /** Allocates a segment and touches every page. */
     @Setup
     public void setUp() {
         arena = Arena.ofConfined();
         segment = arena.allocate(SEGMENT_BYTES).fill((byte) 1);
     }
 
-    /** Frees it. */
+    /** Frees the segment. */
     @TearDown
     public void tearDown() {
         arena.close();

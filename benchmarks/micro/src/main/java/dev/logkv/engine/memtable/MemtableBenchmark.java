@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Inserts into the memtable of a full segment, and probes it. Floors: a store to a random place,
- * one miss for a slot, and three for a slot, its entry and the key in the log.
+ * Measures inserts and lookups in the memtable of a full segment. The floors are one random store,
+ * one cache miss for a hash slot, and three misses for the slot, its entry and the key in the log.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -64,7 +64,7 @@ public class MemtableBenchmark {
         }
     }
 
-    /** Inserts into an empty memtable until it is full; its memory is made and freed with it. */
+    /** Fills an empty memtable, including allocating and freeing its memory. */
     @Benchmark
     @OperationsPerInvocation(ENTRIES)
     public long insert() {
@@ -75,21 +75,21 @@ public class MemtableBenchmark {
         return bytes;
     }
 
-    /** Floor of an insert: one store to a random place. */
+    /** Floor of an insert: one store to a random address. */
     @Benchmark
     public long floorStore() {
         misses.store(step++);
         return step;
     }
 
-    /** Finds an entry that is there. */
+    /** Looks up an existing key. */
     @Benchmark
     public long probePresent() {
         byte[] key = Entries.key(Math.unsignedMultiplyHigh(Misses.mix(step++), ENTRIES));
         return probed.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
     }
 
-    /** Looks for one that is not. */
+    /** Looks up an absent key. */
     @Benchmark
     public long probeAbsent() {
         byte[] key = Entries.key(ENTRIES + step++);

@@ -31,8 +31,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Probes the locator of a table, searches a block, and checksums one. Floors: misses, a binary
- * search over numbers, a checksum and a copy of the same bytes.
+ * Measures a table's locator lookup, block search and block checksum. The floors are cache misses,
+ * a binary search in an array, and a checksum and a copy of the same bytes.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -84,7 +84,7 @@ public class TableBenchmark {
         Arrays.setAll(numbers, i -> i * 10L);
     }
 
-    /** Removes it. */
+    /** Deletes the table. */
     @TearDown
     public void tearDown() throws IOException {
         misses.close();
@@ -98,14 +98,14 @@ public class TableBenchmark {
         return Entries.ordered(Math.unsignedMultiplyHigh(Misses.mix(step++), ENTRIES));
     }
 
-    /** Finds an entry that is there: locator, then the entry in its block. */
+    /** Looks up an existing key: the locator, then the entry in its block. */
     @Benchmark
     public long locatorPresent() {
         byte[] key = present();
         return table.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
     }
 
-    /** Looks for one that is not: the locator only. */
+    /** Looks up an absent key, which reads only the locator. */
     @Benchmark
     public long locatorAbsent() {
         byte[] key = Entries.ordered(ENTRIES + step++);
@@ -132,13 +132,13 @@ public class TableBenchmark {
         return cursor.next();
     }
 
-    /** Floor of a search in a block: as many numbers in the cache, halved. */
+    /** Floor of a block search: a binary search over as many cached numbers. */
     @Benchmark
     public int floorBinarySearch() {
         return Arrays.binarySearch(numbers, (Misses.mix(step++) & 0x7fff_ffff) % 1310);
     }
 
-    /** Checks a block as it is when it is first touched. */
+    /** Computes a block's checksum, as on its first read. */
     @Benchmark
     public int checksum() {
         return StoredChecksum.of(block, 0, block.byteSize());
@@ -152,7 +152,7 @@ public class TableBenchmark {
         return crc.getValue();
     }
 
-    /** Floor of the copy before it. */
+    /** Floor: the copy of the block into an array before the checksum. */
     @Benchmark
     public byte[] floorCopy() {
         MemorySegment.copy(block, ValueLayout.JAVA_BYTE, 0, array, 0, array.length);

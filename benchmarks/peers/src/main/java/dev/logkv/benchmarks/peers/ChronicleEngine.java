@@ -10,7 +10,7 @@ import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** A store of Chronicle Map. Its settings and their reasons: {@link ChronicleKind#settings}. */
+/** The adapter for Chronicle Map, tuned as {@link ChronicleKind#settings} lists. */
 final class ChronicleEngine implements Engine {
 
     private final ChronicleMap<byte[], byte[]> map;
@@ -26,7 +26,7 @@ final class ChronicleEngine implements Engine {
                         .putReturnsNull(true)
                         .removeReturnsNull(true);
         try {
-            // The same for a new file, one that was closed, and one that a crash left behind.
+            // Also opens an existing file, whether it was closed or left by a crash.
             this.map = builder.createPersistedTo(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -50,7 +50,7 @@ final class ChronicleEngine implements Engine {
 
     @Override
     public void settle() {
-        // Nothing is done in the background.
+        // There is no background work.
     }
 
     @Override

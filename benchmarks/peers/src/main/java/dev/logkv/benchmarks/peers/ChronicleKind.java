@@ -37,14 +37,14 @@ public final class ChronicleKind implements EngineKind {
     public List<Setting> settings() {
         return List.of(
                 new Setting(
-                        "entries of the capacity, constantKeySizeBySample, constantValueSizeBySample",
-                        "its documentation: sizes are fixed when the map is made"),
+                        "entries = capacity, constantKeySizeBySample, constantValueSizeBySample",
+                        "its documentation: sizes are fixed at creation"),
                 new Setting(
                         "putReturnsNull, removeReturnsNull",
                         "its documentation: no old value to copy out"),
                 new Setting(
                         "updates in place, without a log",
-                        "what it is: no order, no batch, no durable put"));
+                        "by design: no ordering, batches or durable puts"));
     }
 
     @Override

@@ -1,11 +1,11 @@
 package dev.logkv.benchmarks.peers;
 
-/** What caches on the heap may take of it. */
+/** Sizes the caches of engines that cache on the Java heap. */
 final class Heap {
 
     private Heap() {}
 
-    /** Returns the bytes of a cache: what is allowed, and at most half the heap. */
+    /** Returns the cache budget, capped at half the heap. */
     static long cacheBytes(long allowed) {
         return Math.min(allowed, Runtime.getRuntime().maxMemory() / 2);
     }

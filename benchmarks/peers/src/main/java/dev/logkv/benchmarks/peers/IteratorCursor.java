@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor over an iterator whose arrays are the caller's own already. */
+/** A cursor over an iterator that already returns copies of keys and values. */
 final class IteratorCursor implements EntryCursor {
 
     private final Iterator<Map.Entry<byte[], byte[]>> iterator;
@@ -42,6 +42,6 @@ final class IteratorCursor implements EntryCursor {
 
     @Override
     public void close() {
-        // It holds nothing.
+        // There is nothing to release.
     }
 }

@@ -18,7 +18,7 @@ import org.iq80.leveldb.WriteOptions;
 import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A store of LevelDB in Java. Its settings and their reasons: {@link LevelDbKind#settings}. */
+/** The adapter for the Java port of LevelDB, tuned as {@link LevelDbKind#settings} lists. */
 final class LevelDbEngine implements Engine {
 
     private static final int WRITE_BUFFER_BYTES = 64 << 20;
@@ -73,7 +73,8 @@ final class LevelDbEngine implements Engine {
     @Override
     public EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         if (reversed) {
-            throw new UnsupportedOperationException("its iterator cannot go to the last entry");
+            throw new UnsupportedOperationException(
+                    "LevelDB's iterator cannot seek to the last entry");
         }
         DBIterator iterator = db.iterator();
         if (from == null) {
@@ -86,7 +87,7 @@ final class LevelDbEngine implements Engine {
 
     @Override
     public void settle() {
-        // It says nothing of its compaction, which runs on one thread of its own.
+        // LevelDB does not report the state of its compaction thread.
     }
 
     @Override

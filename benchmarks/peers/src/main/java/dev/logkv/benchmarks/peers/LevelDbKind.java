@@ -37,12 +37,12 @@ public final class LevelDbKind implements EngineKind {
     public List<Setting> settings() {
         return List.of(
                 new Setting(
-                        "cacheSize of the memory allowed, at most half the heap",
+                        "cacheSize = memory budget, at most half the heap",
                         "its documentation: block cache, on the heap"),
-                new Setting("writeBufferSize = 64 MiB", "as a memtable of LogKV and RocksDB"),
+                new Setting("writeBufferSize = 64 MiB", "the memtable size of LogKV and RocksDB"),
                 new Setting("compressionType NONE", "values do not compress"),
-                new Setting("maxOpenFiles = 5000", "all tables open, as with the others"),
-                new Setting("WriteOptions.sync for synced puts only", "rule of the comparison"));
+                new Setting("maxOpenFiles = 5000", "keeps all tables open, like the other engines"),
+                new Setting("WriteOptions.sync for synced puts only", "benchmark rule"));
     }
 
     @Override

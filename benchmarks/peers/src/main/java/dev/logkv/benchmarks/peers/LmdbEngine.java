@@ -20,7 +20,7 @@ import org.lmdbjava.EnvFlags;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
-/** A store of LMDB. Its settings and their reasons: {@link LmdbKind#settings}. */
+/** The adapter for LMDB, tuned as {@link LmdbKind#settings} lists. */
 final class LmdbEngine implements Engine {
 
     private static final long MAP_BYTES_MIN = 4L << 30;
@@ -32,7 +32,7 @@ final class LmdbEngine implements Engine {
     private final ThreadLocal<Buffers> buffers;
     private final ThreadLocal<Txn<ByteBuffer>> readers;
 
-    /** Readers of all threads: they have to be closed before the environment. */
+    /** The read transactions of all threads, which must be closed before the environment. */
     private final Queue<Txn<ByteBuffer>> opened = new ConcurrentLinkedQueue<>();
 
     private record Buffers(ByteBuffer key, ByteBuffer value) {
@@ -207,7 +207,7 @@ final class LmdbEngine implements Engine {
 
     @Override
     public void settle() {
-        // Nothing is done in the background.
+        // There is no background work.
     }
 
     @Override

@@ -41,17 +41,17 @@ public final class LmdbKind implements EngineKind {
         return List.of(
                 new Setting(
                         "MDB_WRITEMAP, MDB_NOSYNC",
-                        "its documentation: the fastest writes without syncs; none of either for"
-                                + " synced puts, where it advises against"),
+                        "its documentation: the fastest writes without syncs; neither is used"
+                                + " for synced puts, as it advises"),
                 new Setting(
                         "lmdbjava.disable.checks, ByteBufferProxy.PROXY_OPTIMAL",
                         "lmdbjava's documentation, for speed"),
                 new Setting(
-                        "one read transaction a thread, reset and renewed",
+                        "one read transaction per thread, reset and renewed",
                         "LMDB's documentation: cheaper than a new one"),
                 new Setting(
-                        "a map of 16 times the data, at least 4 GiB",
-                        "it has to be guessed beforehand; holes take no space"));
+                        "map size of 16 times the data, at least 4 GiB",
+                        "must be set in advance; the file is sparse"));
     }
 
     @Override

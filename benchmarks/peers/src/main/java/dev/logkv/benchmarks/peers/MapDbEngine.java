@@ -10,7 +10,7 @@ import org.mapdb.DB;
 import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 
-/** A store of MapDB. Its settings and their reasons: {@link MapDbKind#settings}. */
+/** The adapter for MapDB, tuned as {@link MapDbKind#settings} lists. */
 final class MapDbEngine implements Engine {
 
     private static final long ALLOCATION_BYTES = 64L << 20;
@@ -61,7 +61,7 @@ final class MapDbEngine implements Engine {
 
     @Override
     public void settle() {
-        // Nothing is done in the background.
+        // There is no background work.
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class MapDbKind implements EngineKind {
                         "its documentation: specific serializers, ordered map"),
                 new Setting(
                         "valuesOutsideNodesEnable for values over 256 bytes",
-                        "its documentation: large values apart from the nodes"),
+                        "its documentation: keeps large values out of the nodes"),
                 new Setting(
                         "fileMmapEnable, fileMmapPreclearDisable, cleanerHackEnable",
                         "its documentation: the fastest file access"),
@@ -50,7 +50,7 @@ public final class MapDbKind implements EngineKind {
                         "its documentation: fewer remaps"),
                 new Setting(
                         "no transactions",
-                        "its documentation: the fastest; without them a kill may spoil the file, and there is no batch"));
+                        "its documentation: fastest, but a kill may corrupt the file and there are no batches"));
     }
 
     @Override

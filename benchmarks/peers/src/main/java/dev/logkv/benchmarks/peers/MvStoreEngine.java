@@ -23,7 +23,7 @@ import org.h2.mvstore.tx.TransactionStore;
 import org.h2.mvstore.type.ByteArrayDataType;
 import org.jspecify.annotations.Nullable;
 
-/** A store of MVStore. Its settings and their reasons: {@link MvStoreKind#settings}. */
+/** The adapter for MVStore, tuned as {@link MvStoreKind#settings} lists. */
 final class MvStoreEngine implements Engine {
 
     private static final int COMMIT_BUFFER_KIB = 16 << 10;
@@ -51,7 +51,7 @@ final class MvStoreEngine implements Engine {
         transactions.init();
     }
 
-    /** On a map of its own: a transaction keeps more than the value under a key. */
+    /** Uses a separate map, because a transactional map stores metadata with each value. */
     @Override
     public void modify(byte[] key, Function<byte @Nullable [], byte[]> change) {
         while (true) {
@@ -84,7 +84,7 @@ final class MvStoreEngine implements Engine {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        // The array is the one in its cache: a caller who may keep or change it needs a copy.
+        // MVStore returns the array in its cache, but the caller may keep or modify the result.
         byte[] value = map.get(key);
         return value == null ? null : value.clone();
     }
@@ -155,7 +155,7 @@ final class MvStoreEngine implements Engine {
 
         @Override
         public void close() {
-            // It holds nothing.
+            // There is nothing to release.
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** MVStore, the storage of H2. */
+/** MVStore, the storage engine of H2. */
 public final class MvStoreKind implements EngineKind {
 
     @Override
@@ -43,18 +43,18 @@ public final class MvStoreKind implements EngineKind {
     public List<Setting> settings() {
         return List.of(
                 new Setting(
-                        "cacheSize of the memory allowed, at most half the heap",
+                        "cacheSize = memory budget, at most half the heap",
                         "its documentation: the read cache, on the heap"),
                 new Setting(
                         "autoCommitBufferSize = 16 MiB",
-                        "its documentation: more for many writes; the default commits all the time"),
+                        "its documentation: larger for heavy writes; the default commits too often"),
                 new Setting("pageSplitSize default, no compression", "values do not compress"),
                 new Setting(
-                        "the default commit in the background, without syncs",
-                        "rule of the comparison; what is not committed yet does not survive a kill"),
+                        "default background commit, without syncs",
+                        "benchmark rule; uncommitted writes do not survive a kill"),
                 new Setting(
                         "commit and sync after each put, for synced puts",
-                        "its way to a durable put"));
+                        "needed for a durable put"));
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** RocksDB with large values in files of their own: BlobDB. */
+/** RocksDB with BlobDB, which stores large values in separate files. */
 public final class RocksDbBlobKind extends RocksDbKind {
 
     static final int VALUE_BYTES_MIN = 1 << 10;
@@ -33,7 +33,7 @@ public final class RocksDbBlobKind extends RocksDbKind {
         settings.add(
                 new Setting(
                         "enableBlobFiles, minBlobSize = 1 KiB, enableBlobGarbageCollection",
-                        "its BlobDB guide; as LogKV separates values by default"));
+                        "its BlobDB guide; matches LogKV's default value separation"));
         return settings;
     }
 

@@ -28,13 +28,13 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A store of RocksDB. Its settings and their reasons: {@link RocksDbKind#settings}. */
+/** The adapter for RocksDB, tuned as {@link RocksDbKind#settings} lists. */
 class RocksDbEngine implements Engine {
 
     private static final long WRITE_BUFFER_BYTES = 64L << 20;
     private static final int WRITE_BUFFERS = 4;
 
-    /** More than zero while something goes on in the background, or is about to. */
+    /** Properties that are positive while a flush or compaction is running or pending. */
     private static final List<String> WORK =
             List.of(
                     "rocksdb.mem-table-flush-pending",
@@ -45,22 +45,20 @@ class RocksDbEngine implements Engine {
     private static final long LOOK_NANOS = 20_000_000;
     private static final int LOOKS_AT_REST = 5;
 
-    /** What has to be released by hand, the last one first. */
+    /** The native objects to close, newest first. */
     private final Deque<AutoCloseable> natives = new ArrayDeque<>();
 
     private final RocksDB db;
     private final WriteOptions writes;
     private final ReadOptions reads;
 
-    /** How a store is opened: for transactions there are classes of their own. */
+    /** Opens a database; the transactional variants have their own classes. */
     @FunctionalInterface
     interface Opener<D extends RocksDB> {
         D open(Options options, String path) throws RocksDBException;
     }
 
-    /**
-     * @param blobs whether large values go into files of their own
-     */
+    /** Opens a plain database, optionally with blob files for large values. */
     RocksDbEngine(Path directory, Scale scale, boolean blobs) {
         this(directory, scale, blobs, RocksDB::open);
     }
@@ -69,9 +67,7 @@ class RocksDbEngine implements Engine {
         this(directory, scale, blobs, opener, Options::new);
     }
 
-    /**
-     * @param base makes the options to which the common settings are added
-     */
+    /** Opens a database with the common settings applied on top of the {@code base} options. */
     RocksDbEngine(
             Path directory, Scale scale, boolean blobs, Opener<?> opener, Supplier<Options> base) {
         RocksDB.loadLibrary();
@@ -289,7 +285,7 @@ class RocksDbEngine implements Engine {
             return iterator.isValid() || fails();
         }
 
-        /** False at the end; an iterator that has failed looks like one that has ended. */
+        /** Throws if the iterator became invalid through an error; otherwise returns false. */
         private boolean fails() {
             try {
                 iterator.status();

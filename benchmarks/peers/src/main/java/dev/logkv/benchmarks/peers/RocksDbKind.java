@@ -40,22 +40,21 @@ public class RocksDbKind implements EngineKind {
         return List.of(
                 new Setting(
                         "BloomFilter(10), BlockBasedTableConfig.setFormatVersion(5)",
-                        "its tuning guide: full filters of 10 bits a key for point reads"),
-                new Setting(
-                        "LRUCache of the memory allowed", "its tuning guide: a large block cache"),
+                        "its tuning guide: full filters of 10 bits per key for point reads"),
+                new Setting("LRUCache = memory budget", "its tuning guide: a large block cache"),
                 new Setting(
                         "cacheIndexAndFilterBlocks, pinL0FilterAndIndexBlocksInCache",
-                        "its tuning guide: index and filters within the memory allowed"),
+                        "its tuning guide: index and filters within the memory budget"),
                 new Setting(
                         "writeBufferSize = 64 MiB, maxWriteBufferNumber = 4",
-                        "its tuning guide; 256 MiB in all, as LogKV's memtables"),
+                        "its tuning guide; 256 MiB in total, like LogKV's memtables"),
                 new Setting("levelCompactionDynamicLevelBytes", "its tuning guide: less space"),
                 new Setting("maxBackgroundJobs = cores, at least 2", "its tuning guide"),
                 new Setting("no compression", "values do not compress; LogKV has none by default"),
                 new Setting(
                         "iterate_lower_bound, iterate_upper_bound in application shapes",
                         "keeps a scan away from tombstones outside its range"),
-                new Setting("WriteOptions.sync for synced puts only", "rule of the comparison"));
+                new Setting("WriteOptions.sync for synced puts only", "benchmark rule"));
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** RocksDB with its transactions with locks, with their defaults. */
+/** RocksDB with pessimistic transactions and their default options. */
 public final class RocksDbLocksKind extends RocksDbKind {
 
     @Override

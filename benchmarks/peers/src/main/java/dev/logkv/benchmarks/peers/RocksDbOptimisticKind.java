@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** RocksDB with its transactions without locks. */
+/** RocksDB with optimistic transactions. */
 public final class RocksDbOptimisticKind extends RocksDbKind {
 
     @Override

@@ -14,10 +14,10 @@ import org.rocksdb.TransactionDB;
 import org.rocksdb.TransactionDBOptions;
 import org.rocksdb.WriteOptions;
 
-/** A store of RocksDB with one of its two kinds of transactions. */
+/** The adapter for RocksDB with optimistic or pessimistic transactions. */
 final class RocksDbTransactions extends RocksDbEngine {
 
-    /** What a transaction is told that has to be run again. */
+    /** The status codes after which a transaction is retried. */
     private static final Set<Status.Code> AGAIN =
             EnumSet.of(Status.Code.Busy, Status.Code.TryAgain, Status.Code.TimedOut);
 

@@ -18,7 +18,7 @@ import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** A store of Xodus. Its settings and their reasons: {@link XodusKind#settings}. */
+/** The adapter for Xodus, tuned as {@link XodusKind#settings} lists. */
 final class XodusEngine implements Engine {
 
     private final Environment environment;
@@ -97,7 +97,7 @@ final class XodusEngine implements Engine {
 
     @Override
     public void settle() {
-        // Its collector has no state that can be asked for; it works with the low priority it has.
+        // Xodus does not report the state of its low-priority garbage collector.
     }
 
     @Override

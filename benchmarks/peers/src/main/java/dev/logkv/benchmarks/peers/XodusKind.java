@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Xodus, the environment of JetBrains. */
+/** JetBrains Xodus, through its Environment API. */
 public final class XodusKind implements EngineKind {
 
     @Override
@@ -37,19 +37,18 @@ public final class XodusKind implements EngineKind {
     public List<Setting> settings() {
         return List.of(
                 new Setting(
-                        "memoryUsage of the memory allowed, at most half the heap",
+                        "memoryUsage = memory budget, at most half the heap",
                         "its documentation: the log cache, on the heap"),
                 new Setting(
                         "StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING",
                         "its documentation: a Patricia trie, faster for point access"),
                 new Setting(
                         "logDurableWrite for synced puts only",
-                        "rule of the comparison; otherwise logSyncPeriod at its longest"),
+                        "benchmark rule; otherwise logSyncPeriod = 1 day"),
                 new Setting(
                         "exclusive transactions for puts",
                         "its documentation: no replay of conflicts between threads"),
-                new Setting(
-                        "gcEnabled, the default", "space is to be given back, as by the others"));
+                new Setting("gcEnabled, the default", "reclaims space, like the other engines"));
     }
 
     @Override
