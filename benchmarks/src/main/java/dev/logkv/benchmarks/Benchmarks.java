@@ -35,7 +35,8 @@ public final class Benchmarks {
         root.addSubcommand(new CommandLine(new RecordCommand()).setStopAtPositional(true));
         root.getCommandSpec().usageMessage().footer(footer());
         return root.setUsageHelpWidth(HELP_COLUMNS)
-                .setOverwrittenOptionsAllowed(true)
+                .setAllowSubcommandsAsOptionParameters(true)
+                .setParameterExceptionHandler(Benchmarks::reject)
                 .setExecutionStrategy(Benchmarks::dispatch)
                 .setExecutionExceptionHandler(Benchmarks::fail);
     }
@@ -48,6 +49,11 @@ public final class Benchmarks {
                     parsed.commandSpec().commandLine(), "options must follow the subcommand");
         }
         return new CommandLine.RunLast().execute(parsed);
+    }
+
+    private static int reject(ParameterException e, String[] args) {
+        e.getCommandLine().getErr().println(e.getMessage() + "; see benchmarks/run.sh --help");
+        return ExitCode.USAGE;
     }
 
     private static int fail(Exception e, CommandLine command, CommandLine.ParseResult parsed)

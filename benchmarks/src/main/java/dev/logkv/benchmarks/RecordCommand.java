@@ -84,6 +84,8 @@ final class RecordCommand implements Callable<Integer> {
                             part.command()
                                     .setOut(parent.getOut())
                                     .setErr(parent.getErr())
+                                    .setParameterExceptionHandler(
+                                            parent.getParameterExceptionHandler())
                                     .setExecutionExceptionHandler(
                                             parent.getExecutionExceptionHandler())
                                     .execute(arguments.toArray(String[]::new)));
