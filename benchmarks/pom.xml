@@ -19,9 +19,9 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <!-- ShapeGrowthTest counts allocated bytes, which must not depend on the JIT compiler.
-             Its full run keeps two million steps in one transaction. -->
-        <test.jvm.args>-XX:-DoEscapeAnalysis -Xmx3g</test.jvm.args>
+        <!-- ShapeGrowthTest counts allocated bytes, which must not depend on escape analysis. The default
+             tests are too short for the optimizing compiler to pay off. -->
+        <test.jvm.args>-XX:-DoEscapeAnalysis -XX:TieredStopAtLevel=1</test.jvm.args>
     </properties>
 
     <dependencies>
@@ -68,4 +68,14 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>crash</id>
+            <properties>
+                <!-- With -Dlogkv.shapes.full=true, one transaction holds two million steps. -->
+                <test.jvm.args>-XX:-DoEscapeAnalysis -Xmx3g -Dlogkv.shapes.ratio=10</test.jvm.args>
+            </properties>
+        </profile>
+    </profiles>
 </project>

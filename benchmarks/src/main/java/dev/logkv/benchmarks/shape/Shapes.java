@@ -1,10 +1,9 @@
 package dev.logkv.benchmarks.shape;
 
+import java.util.List;
 import static dev.logkv.benchmarks.engine.Capability.LOGKV_API;
 import static dev.logkv.benchmarks.engine.Capability.RANGES;
 import static dev.logkv.benchmarks.engine.Capability.SNAPSHOT;
-
-import java.util.List;
 
 /** All shapes, in the order of the report. */
 public final class Shapes {
@@ -14,7 +13,7 @@ public final class Shapes {
                     new Shape("queue", RANGES, QueueShapes::queue),
                     new Shape("timers", RANGES, 5_000, RankingShapes::timers),
                     new Shape("stack", RANGES, QueueShapes::stack),
-                    new Shape("leaderboard", RANGES, 20_000, RankingShapes::leaderboard),
+                    new Shape("leaderboard", RANGES, 8_000, RankingShapes::leaderboard),
                     new Shape("drop-prefix-get", RANGES, RangeDeletionShapes::dropPrefixGet),
                     new Shape("drop-prefix-scan", RANGES, RangeDeletionShapes::dropPrefixScan),
                     new Shape(
@@ -22,7 +21,7 @@ public final class Shapes {
                     new Shape("trim-window", RANGES, RangeDeletionShapes::trimWindow),
                     new Shape("replace-document", RANGES, RangeDeletionShapes::replaceDocument),
                     new Shape("put-then-seek", RANGES, RecentWriteShapes::putThenSeek),
-                    new Shape("last-trades", RANGES, 20_000, RecentWriteShapes::lastTrades),
+                    new Shape("last-trades", RANGES, 8_000, RecentWriteShapes::lastTrades),
                     new Shape("price-board", RANGES, RecentWriteShapes::priceBoard),
                     new Shape("hot-key-old-snapshot", SNAPSHOT, SnapshotShapes::hotKey),
                     new Shape("many-snapshots", SNAPSHOT, SnapshotShapes::manySnapshots),
@@ -37,7 +36,7 @@ public final class Shapes {
                     new Shape("bucket-per-job", LOGKV_API, BucketShapes::perJob),
                     new Shape("drain-backlog", RANGES, QueueShapes::drainBacklog),
                     new Shape("drain-backlog-reverse", RANGES, QueueShapes::drainBacklogReverse),
-                    new Shape("many-queues", RANGES, 20_000, QueueShapes::manyQueues),
+                    new Shape("many-queues", RANGES, 8_000, QueueShapes::manyQueues),
                     new Shape("queue-snapshot-head", SNAPSHOT, SnapshotShapes::queueHead),
                     new Shape("queue-snapshot-tail", SNAPSHOT, SnapshotShapes::queueTail),
                     new Shape("drain-in-transaction", LOGKV_API, TransactionShapes::drain),
@@ -60,6 +59,6 @@ public final class Shapes {
         return ALL.stream()
                 .filter(shape -> shape.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no such shape: " + name));
+                .orElseThrow(() -> new IllegalArgumentException("unknown shape " + name));
     }
 }

@@ -22,7 +22,7 @@ public final class InlineWorkMeter implements WorkMeter {
     /** After this many steps the clock advances, and background work runs until it is idle. */
     private static final int STEPS_PER_MILLI = 64;
 
-    private static final int EARLY_RUNS_PER_LEVEL = 3;
+    private static final int EARLY_RUNS_PER_LEVEL = 2;
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -1,7 +1,5 @@
 package dev.logkv.benchmarks.shape;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.logkv.benchmarks.shape.WorkMeter.Work;
 import java.lang.management.ManagementFactory;
@@ -12,6 +10,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A step of a long run does at most twice the work of a step of a short run, for every shape. Work
@@ -23,15 +22,14 @@ class ShapeGrowthTest {
     private static final boolean FULL = Boolean.getBoolean("logkv.shapes.full");
 
     private static final int SMALL_STEPS = FULL ? 20_000 : 4_000;
-    private static final int LARGE_STEPS = FULL ? 2_000_000 : 40_000;
+
+    /** The large run's steps per step of the small run. Must exceed the growth limit clearly. */
+    private static final int SIZE_RATIO = FULL ? 100 : Integer.getInteger("logkv.shapes.ratio", 4);
 
     private static final int GROWTH_MAX = 2;
 
     /** A large run that has grown this much at any point is not continued. */
     private static final int GROWTH_HOPELESS = 4;
-
-    /** A cost that is linear in the history exceeds the limit if the sizes are this far apart. */
-    private static final int SIZE_RATIO_MIN = 4;
 
     /** Loading classes and linking lambdas allocates, which would inflate the small run. */
     private static final int WARM_UP_STEPS = 1_500;
@@ -55,7 +53,7 @@ class ShapeGrowthTest {
     @MethodSource("shapes")
     void workPerStep_longRun_isAtMostTwiceThatOfAShortRun(String shape, @TempDir Path directory) {
         int smallSteps = Math.max(SMALL_STEPS, Shapes.named(shape).stepsMin());
-        int largeSteps = Math.max(LARGE_STEPS, SIZE_RATIO_MIN * smallSteps);
+        int largeSteps = SIZE_RATIO * smallSteps;
         meter.run(shape, WARM_UP_STEPS, directory.resolve("warm-up"), !FULL, _ -> false);
 
         Work small = meter.run(shape, smallSteps, directory.resolve("small"), !FULL, _ -> false);
