@@ -5,9 +5,9 @@ import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
 import java.util.ArrayList;
+import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine;
 
 /** The benchmark command, which {@code benchmarks/run.sh} builds and starts. */
 public final class Benchmarks {

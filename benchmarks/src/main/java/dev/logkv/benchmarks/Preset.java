@@ -3,8 +3,8 @@ package dev.logkv.benchmarks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * A subcommand that runs the suite with its own option defaults.

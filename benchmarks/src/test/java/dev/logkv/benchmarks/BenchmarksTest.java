@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.logkv.benchmarks.shape.Shapes;
 import dev.logkv.benchmarks.workload.Plan;
 import dev.logkv.benchmarks.workload.ShapePlan;
@@ -14,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The benchmark command. The peers are not on this module's class path. */
 class BenchmarksTest {

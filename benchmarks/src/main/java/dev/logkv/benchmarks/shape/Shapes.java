@@ -1,9 +1,10 @@
 package dev.logkv.benchmarks.shape;
 
-import java.util.List;
 import static dev.logkv.benchmarks.engine.Capability.LOGKV_API;
 import static dev.logkv.benchmarks.engine.Capability.RANGES;
 import static dev.logkv.benchmarks.engine.Capability.SNAPSHOT;
+
+import java.util.List;
 
 /** All shapes, in the order of the report. */
 public final class Shapes {

@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks.shape;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.logkv.benchmarks.shape.WorkMeter.Work;
 import java.lang.management.ManagementFactory;
@@ -10,7 +12,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A step of a long run does at most twice the work of a step of a short run, for every shape. Work

@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks.suite;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.workload.ApplicationShapes;
 import dev.logkv.benchmarks.workload.Measured;
@@ -10,7 +12,6 @@ import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ReportTest {
 

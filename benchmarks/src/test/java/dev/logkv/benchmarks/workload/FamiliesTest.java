@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks.workload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs every workload at a tiny size in this JVM, so that a long run does not fail at its end. */
 @EnabledOnOs(OS.LINUX) // the workloads use du, sync and /proc

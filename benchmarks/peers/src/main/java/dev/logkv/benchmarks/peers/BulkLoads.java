@@ -1,5 +1,10 @@
 package dev.logkv.benchmarks.peers;
 
+import static org.lmdbjava.DbiFlags.MDB_CREATE;
+import static org.lmdbjava.EnvFlags.MDB_NOSYNC;
+import static org.lmdbjava.EnvFlags.MDB_WRITEMAP;
+import static org.lmdbjava.PutFlags.MDB_APPEND;
+
 import dev.logkv.benchmarks.engine.BulkEntries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,10 +24,6 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
-import static org.lmdbjava.DbiFlags.MDB_CREATE;
-import static org.lmdbjava.EnvFlags.MDB_NOSYNC;
-import static org.lmdbjava.EnvFlags.MDB_WRITEMAP;
-import static org.lmdbjava.PutFlags.MDB_APPEND;
 
 /** The peers' bulk loads of sorted entries. Each returns when everything is durable. */
 final class BulkLoads {
