@@ -1,6 +1,6 @@
 /**
- * LZ4 compression for the blocks of LogKV's tables. The store finds it when this module is present.
- * Programs need not call anything here.
+ * LZ4 compression for LogKV's table blocks. The engine loads it as a service; applications need not
+ * call this module.
  */
 @SuppressWarnings({
     "module",

@@ -1,4 +1,4 @@
-/** The figures of LogKV's stores as meters of Micrometer. */
+/** Publishes the metrics of LogKV stores to Micrometer. */
 @SuppressWarnings({
     "requires-automatic",
     "requires-transitive-automatic"

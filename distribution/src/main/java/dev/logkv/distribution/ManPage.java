@@ -5,12 +5,10 @@ import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/**
- * The man page of a command, in the macros of man(7): its help and that of all commands below it.
- */
+/** Generates a man(7) page from the help texts of a command and its subcommands. */
 final class ManPage {
 
-    /** What a terminal of 80 columns has left beside the margin of a page. */
+    /** The text width on an 80-column terminal, after the page's indentation. */
     private static final int COLUMNS = 72;
 
     private final CommandLine command;
@@ -18,7 +16,7 @@ final class ManPage {
     private final String date;
 
     /**
-     * @param date of the version, like 2026-01-01
+     * @param date the release date, such as 2026-01-01
      */
     ManPage(CommandLine command, String version, String date) {
         this.command = command.setUsageHelpWidth(COLUMNS);
@@ -60,7 +58,7 @@ final class ManPage {
         return page.toString();
     }
 
-    /** Appends the help as it is on a terminal: lines that are not filled. */
+    /** Appends a command's help in no-fill mode, so that it looks as it does on a terminal. */
     private static void appendHelp(StringBuilder page, CommandLine command) {
         page.append(".nf\n");
         command.getUsageMessage(Ansi.OFF)
@@ -71,7 +69,8 @@ final class ManPage {
     }
 
     /**
-     * A dot or a quote at the beginning would be a macro, and a plain dash may be set as a hyphen.
+     * Escapes a line for roff: a leading dot or quote starts a request, and a plain dash may render
+     * as a hyphen.
      */
     private static String escaped(String line) {
         String text = line.replace("\\", "\\e").replace("-", "\\-");

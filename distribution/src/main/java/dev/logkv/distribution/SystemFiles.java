@@ -15,14 +15,17 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Writes what a system has beside a command, from what the command says of itself: a man page, and
- * the script with which bash completes it. Also what Debian wants compressed.
+ * The build step that generates the man page and the bash completion script from the command's
+ * model. It also compresses the man page and the changelog, as Debian requires.
  */
 final class SystemFiles {
 
     private SystemFiles() {}
 
-    /** Takes the directory to write into, the version, the time of the build and the changelog. */
+    /**
+     * Generates the files. The arguments are the output directory, version, build timestamp and
+     * changelog.
+     */
     public static void main(String[] args) throws IOException {
         Path target = Files.createDirectories(Path.of(args[0]));
         var out = new ByteArrayOutputStream();
@@ -57,7 +60,7 @@ final class SystemFiles {
         return Commands.all(Streams.of(InputStream.nullInputStream(), out, System.err), none);
     }
 
-    /** Writes a gzip file as 'gzip -9n' does: as small as can be, and without a time. */
+    /** Writes a gzip file as 'gzip -9n' does: with maximum compression and no timestamp. */
     private static void compress(byte[] bytes, Path target) throws IOException {
         var file = new ByteArrayOutputStream();
         try (var gzip =
@@ -69,7 +72,7 @@ final class SystemFiles {
             gzip.write(bytes);
         }
         byte[] compressed = file.toByteArray();
-        compressed[8] = 2; // the header's word for the best compression, which Java leaves out
+        compressed[8] = 2; // the XFL header flag for maximum compression, which Java does not set
         Files.write(target, compressed);
     }
 }

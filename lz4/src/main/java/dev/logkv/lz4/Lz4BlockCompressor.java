@@ -9,11 +9,11 @@ import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /**
- * Compresses blocks in the LZ4 block format. Programs need not call it: the store finds it when
- * this module is present and {@link Compression#LZ4} is used.
+ * Compresses table blocks in the LZ4 block format. Applications need not call it: the engine loads
+ * it as a service for {@link Compression#LZ4}.
  *
- * <p>The implementation is pure Java with bounds checks, without native code and without {@code
- * Unsafe}. Any number of threads may use it.
+ * <p>The implementation is pure Java with bounds checks, and uses neither native code nor {@code
+ * Unsafe}. Thread-safe.
  */
 public final class Lz4BlockCompressor implements BlockCompressor {
 

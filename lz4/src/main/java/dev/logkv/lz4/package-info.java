@@ -1,4 +1,4 @@
-/** LZ4 compression for the blocks of LogKV's tables. Programs need not call anything here. */
+/** LZ4 compression for LogKV's table blocks. Applications need not call this package. */
 @NullMarked
 package dev.logkv.lz4;
 

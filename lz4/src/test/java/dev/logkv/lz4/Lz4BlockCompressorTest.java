@@ -19,7 +19,7 @@ class Lz4BlockCompressorTest {
                     .repeat(20)
                     .getBytes(StandardCharsets.UTF_8);
 
-    /** What {@link #TEXT} gave first: every later release decompresses it. */
+    /** {@link #TEXT} as it was first compressed. Every later release must decompress it. */
     private static final String GOLDEN =
             "c362746320343431312e3939200c0044322e35300c000f1800ffffff8c50322e353020";
 

@@ -10,14 +10,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * LZ4: two bytes with the length that a block is said to have, and a compressed block, which gives
- * exactly that many bytes or an exception. And the input is compressed and gives itself again.
+ * The LZ4 fuzz target. The input is a 2-byte uncompressed length and a compressed block;
+ * decompression must produce exactly that many bytes or throw. The input must also survive a
+ * compression round trip.
  */
 public final class Lz4Fuzz {
 
     private static final BlockCompressor COMPRESSOR = new Lz4BlockCompressor();
 
-    /** The least that LZ4 may need for what it cannot compress. */
+    /** The minimum extra space that LZ4 may need for incompressible input. */
     private static final int SPARE_BYTES = 64;
 
     public static final FuzzTarget TARGET =

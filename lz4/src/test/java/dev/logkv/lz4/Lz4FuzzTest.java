@@ -5,7 +5,7 @@ import dev.logkv.testkit.fuzz.JazzerRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Feeds the decompressor with blocks that may be anything. */
+/** Fuzzes the decompressor with arbitrary blocks. */
 class Lz4FuzzTest {
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores with compressed tables that releases have written hold the same in this build. */
+/** Checks that this build reads the compressed stores that earlier releases wrote. */
 class Lz4GoldenStoreTest {
 
     @TempDir Path root;

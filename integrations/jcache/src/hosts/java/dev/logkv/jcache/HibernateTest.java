@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The Hibernate recipe of docs/jcache.md, over H2. */
 class HibernateTest {
 
-    /** Hibernate caches fields in the order of their names: "place" swaps places with "name". */
+    /**
+     * Hibernate caches fields in name order, so renaming one to "place" swaps its position with
+     * "name".
+     */
     private static final String PERSON =
             """
             import jakarta.persistence.*;
@@ -131,7 +134,7 @@ class HibernateTest {
         }
     }
 
-    /** An enum has another hash code in each class loader, as it can in each run. */
+    /** An enum's hash code differs between class loaders, as it can between runs. */
     @Test
     void idWithAnEnum_readsTheLatestUpdateInEveryRun() throws Exception {
         List<ClassLoader> loaders = List.of(release("city"), release("city"));

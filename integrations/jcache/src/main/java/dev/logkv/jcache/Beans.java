@@ -12,7 +12,7 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
-/** The management beans of a cache, under the names that JCache prescribes. */
+/** Registers a cache's MBeans under the object names that JCache specifies. Thread-safe. */
 final class Beans {
 
     static final String STATISTICS = "CacheStatistics";
@@ -29,13 +29,14 @@ final class Beans {
         this.cache = cache;
     }
 
-    /** Registers a bean, or removes it. */
+    /** Registers the bean, or unregisters it if {@code isShown} is false. */
     synchronized void show(String type, Object bean, boolean isShown) {
         MBeanServer server = ManagementFactory.getPlatformMBeanServer();
         try {
             if (isShown) {
                 ObjectName name = name(type);
-                // A manager with the same URI and another class loader may have one of that name.
+                // A manager with the same URI and another class loader may have registered this
+                // name.
                 if (!server.isRegistered(name)) {
                     server.registerMBean(bean, name);
                     registered.put(type, name);
@@ -47,13 +48,13 @@ final class Beans {
                 }
             }
         } catch (InstanceNotFoundException e) {
-            // Somebody else has removed it.
+            // Already unregistered by other code.
         } catch (JMException e) {
             throw new CacheException("cannot register the management of " + cache.getName(), e);
         }
     }
 
-    /** Removes all beans. */
+    /** Unregisters all beans. */
     void close() {
         for (String type : List.of(STATISTICS, CONFIGURATION)) {
             show(type, this, /* isShown= */ false);

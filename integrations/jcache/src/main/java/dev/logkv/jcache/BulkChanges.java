@@ -17,8 +17,9 @@ import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code putAll} and {@code removeAll}. The writer is called once for all keys, with their locks
- * held, so that the cache and the writer see changes of a key in the same order.
+ * Implements {@code putAll} and {@code removeAll}. The cache writer is called once for all keys
+ * while their locks are held, so the cache and the writer see the changes to a key in the same
+ * order.
  */
 final class BulkChanges<K, V> {
 
@@ -50,12 +51,12 @@ final class BulkChanges<K, V> {
         remove(Slots.targets(entries.keys(), keys));
     }
 
-    /** Removes entries by their stored ids, so it does not matter how their keys encode today. */
+    /** Removes all entries by their stored ids, even if their keys now encode differently. */
     void removeAll() {
         each(entries.pages(), page -> remove(readableKeys(page)));
     }
 
-    /** Returns the keys of entries, and removes the entries whose keys are unreadable. */
+    /** Decodes the keys of a page of entries. Entries with undecodable keys are removed instead. */
     List<Target<K>> readableKeys(List<Entry> page) {
         List<Target<K>> targets = new ArrayList<>();
         for (Entry entry : page) {
@@ -92,7 +93,10 @@ final class BulkChanges<K, V> {
 
     private interface WriterCall {
 
-        /** Collects the keys that were not written, and returns why, or null. */
+        /**
+         * Calls the writer and adds the unwritten keys to {@code failed}. Returns the failure, or
+         * null.
+         */
         @Nullable CacheWriterException run(Collection<Object> failed);
     }
 
@@ -117,7 +121,7 @@ final class BulkChanges<K, V> {
         }
     }
 
-    /** Changes every item, and then throws the first failure. */
+    /** Applies an action to every item, even after a failure, and then throws the first failure. */
     static <T> void each(Iterable<T> items, Consumer<? super T> change) {
         RuntimeException failure = null;
         for (T item : items) {

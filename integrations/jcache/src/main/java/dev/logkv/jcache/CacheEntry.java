@@ -2,7 +2,7 @@ package dev.logkv.jcache;
 
 import javax.cache.Cache;
 
-/** A key and its value, as they were when somebody looked. */
+/** A key and the value that it had when it was read. Later writes do not affect it. */
 record CacheEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
 
     @Override
@@ -20,7 +20,7 @@ record CacheEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
         return unwrap(type, this);
     }
 
-    /** Returns the first of some objects that is of a type. */
+    /** Returns the first of the objects that is an instance of {@code type}. */
     static <T> T unwrap(Class<T> type, Object... objects) {
         for (Object object : objects) {
             if (type.isInstance(object)) {

@@ -21,22 +21,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a serializable key so that equal keys have equal bytes, in every run. Java serialization
- * does not: it records which parts are the same object, a collection's class and capacity, and the
- * iteration order of sets and maps. Hash codes cannot be used either, since those of enums and
- * classes differ between runs.
+ * Encodes a serializable key so that equal keys have equal bytes in every JVM run. Java
+ * serialization does not guarantee that: it records object identity, a collection's class and
+ * capacity, and the iteration order of sets and maps. Hash codes cannot be used either, since those
+ * of enums and classes differ between runs.
  *
- * <p>The form is only hashed, never decoded. It is on disk all the same: docs/format/jcache.md.
+ * <p>The form is only hashed, never decoded, but it is part of the on-disk format: see
+ * docs/format/jcache.md.
  */
 final class CanonicalForm {
 
     /** A deeper key probably has a cycle. */
     private static final int DEPTH_MAX = 64;
 
-    /** A key whose parts are shared can expand exponentially. */
+    /** Bounds the encoding, which can grow exponentially if a key has shared references. */
     private static final int NODES_MAX = 1 << 18;
 
-    /** Where {@code equals} of a collection is known to compare the elements and nothing else. */
+    /** Packages whose collections are known to compare only their elements in {@code equals}. */
     private static final Pattern COLLECTION_LIBRARIES =
             Pattern.compile("(java|kotlin|com\\.google\\.common)\\..*");
 
@@ -53,7 +54,7 @@ final class CanonicalForm {
                 }
             };
 
-    /** Classes whose instances are equal exactly if their {@code toString} is. */
+    /** Classes whose instances are equal if and only if their {@code toString} results are. */
     private static final Set<Class<?>> TEXTUAL =
             Set.of(
                     String.class,
@@ -157,7 +158,7 @@ final class CanonicalForm {
         return node('V', List.of(text(type.getName()), text(text)));
     }
 
-    /** UTF-16 code units: an encoder would replace unpaired surrogates. */
+    /** Encodes UTF-16 code units, because a charset encoder would replace unpaired surrogates. */
     private static byte[] text(String text) {
         ByteBuffer bytes = ByteBuffer.allocate(Character.BYTES * text.length());
         bytes.asCharBuffer().put(text);

@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import javax.cache.CacheException;
 
 /**
- * The layout and the application's version of each cache, in the store's default bucket. See
- * docs/format/jcache.md.
+ * Per-cache metadata in the store's default bucket: the layout (format version) and the
+ * application's {@code logkv.version}. See docs/format/jcache.md.
  */
 final class Catalog {
 
-    /** Caches without a catalog entry: all keys are direct. */
+    /** The layout of a cache without a catalog entry. All its keys are direct. */
     static final int FIRST_LAYOUT = 1;
 
     /** On disk: never renumber. */

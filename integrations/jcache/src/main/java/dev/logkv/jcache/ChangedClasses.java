@@ -16,9 +16,9 @@ final class ChangedClasses {
     private ChangedClasses() {}
 
     /**
-     * Returns a class whose fields are not those in a stream, or null.
+     * Returns a class whose current fields differ from those in a serialization stream, or null.
      *
-     * @param read the classes of a stream, each with its description there
+     * @param read the classes in the stream, each with its descriptor from the stream
      */
     static @Nullable Class<?> find(Map<Class<?>, ObjectStreamClass> read) {
         for (Map.Entry<Class<?>, ObjectStreamClass> entry : read.entrySet()) {
@@ -41,7 +41,7 @@ final class ChangedClasses {
         return null;
     }
 
-    /** Both are sorted in the same way. */
+    /** Compares two field lists. Serialization sorts both in the same order. */
     private static boolean isSame(ObjectStreamField[] present, ObjectStreamField[] stored) {
         boolean isSame = present.length == stored.length;
         for (int i = 0; isSame && i < present.length; i++) {

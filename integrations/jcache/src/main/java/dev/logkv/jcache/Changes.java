@@ -2,7 +2,10 @@ package dev.logkv.jcache;
 
 import javax.cache.CacheException;
 
-/** Puts and removals of one locked key, with the cache's writer and statistics. */
+/**
+ * Puts or removes one locked key: calls the write-through writer, updates the cache and records
+ * statistics.
+ */
 record Changes<K, V>(External<K, V> external, Statistics statistics) {
 
     /** Encodes first: the writer must not store what the cache would refuse. */
@@ -12,7 +15,10 @@ record Changes<K, V>(External<K, V> external, Statistics statistics) {
         putWritten(slot, encoded, start);
     }
 
-    /** Stores a value that the writer has taken. If that fails, the old value is stale. */
+    /**
+     * Stores a value that the writer has accepted. If that fails in a write-through cache, the old
+     * value is stale and is discarded.
+     */
     void putWritten(Slot<K, V> slot, byte[] encoded, long start) {
         try {
             if (slot.put(encoded)) {
@@ -34,13 +40,13 @@ record Changes<K, V>(External<K, V> external, Statistics statistics) {
         }
     }
 
-    /** Returns whether there was an entry. */
+    /** Removes the key, and returns whether it had an entry. */
     boolean remove(Slot<K, V> slot, long start) {
         external.delete(slot.key());
         return removeDeleted(slot, start);
     }
 
-    /** Removes a key that the writer has deleted. */
+    /** Removes a key that the writer has already deleted. */
     boolean removeDeleted(Slot<K, V> slot, long start) {
         boolean wasPresent = slot.remove();
         if (wasPresent) {

@@ -8,8 +8,8 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec of a cache's keys or values, with the configured type enforced in both directions and
- * failures as JCache's exceptions.
+ * Wraps a cache's key or value codec. Enforces the configured type when encoding and decoding, and
+ * translates failures to JCache exceptions.
  *
  * @param kind "key" or "value"
  */

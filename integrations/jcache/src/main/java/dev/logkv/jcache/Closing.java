@@ -2,14 +2,16 @@ package dev.logkv.jcache;
 
 import org.jspecify.annotations.Nullable;
 
-/** Closes what users have plugged into a cache, if it can be closed. */
+/**
+ * Closes user-supplied objects, such as loaders and listeners, if they are {@link AutoCloseable}.
+ */
 final class Closing {
 
     private static final System.Logger LOG = System.getLogger(StoreAddress.LOGGER);
 
     private Closing() {}
 
-    /** Closes all of them. Failures are logged, as JCache wants a cache to close in any case. */
+    /** Closes every part. Failures are only logged, because JCache requires closing to complete. */
     static void close(@Nullable Object... parts) {
         for (Object part : parts) {
             if (part instanceof AutoCloseable closeable) {

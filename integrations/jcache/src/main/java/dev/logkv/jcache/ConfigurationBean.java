@@ -3,7 +3,7 @@ package dev.logkv.jcache;
 import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.management.CacheMXBean;
 
-/** Shows the configuration of a cache. */
+/** Exposes a cache's configuration through JMX. */
 record ConfigurationBean(LogKVCache<?, ?> cache) implements CacheMXBean {
 
     private CompleteConfiguration<?, ?> configuration() {

@@ -16,7 +16,7 @@ final class Configurations {
 
     private Configurations() {}
 
-    /** Returns a copy that belongs to the cache. */
+    /** Returns a completed copy of the configuration, owned by the cache. */
     static <K, V> LogKVConfiguration<K, V> complete(
             String cache,
             Configuration<K, V> given,
@@ -30,7 +30,7 @@ final class Configurations {
         return copy;
     }
 
-    @SuppressWarnings("unchecked") // serialization is a codec of all types
+    @SuppressWarnings("unchecked") // Serialization handles every type
     private static <K, V> LogKVConfiguration<K, V> serialized(
             String cache,
             Configuration<K, V> given,
@@ -52,7 +52,7 @@ final class Configurations {
         return new LogKVConfiguration<>(complete, (Codec<K>) keys, (Codec<V>) values);
     }
 
-    /** Creates the expiry policy, and puts the default expiry in the place of an eternal one. */
+    /** Creates the expiry policy. An eternal policy is replaced by {@code logkv.expiry}, if set. */
     static ExpiryPolicy expiryPolicy(
             MutableConfiguration<?, ?> configuration, Settings.OfCache settings) {
         ExpiryPolicy policy = configuration.getExpiryPolicyFactory().create();

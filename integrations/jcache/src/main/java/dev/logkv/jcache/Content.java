@@ -20,37 +20,42 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cache contains, as bytes: a bucket of the store with the cache's name.
+ * The byte-level storage of a cache: the bucket that has the cache's name.
  *
- * <p>The store forgets entries that have expired without a word. If a listener wants to hear of
- * them, they are <em>kept</em>: in the store they expire much later, and a second bucket lists them
- * by the time at which they really do. Whoever finds a kept entry after that time removes it.
+ * <p>The engine expires entries silently. While an expiry listener is registered, entries are
+ * therefore written as <em>kept</em>: their expiry time in the engine is far in the future, and a
+ * second bucket, the expiry index, orders them by their real expiry time. After that time, a kept
+ * entry counts as absent until the {@link Expirer} or an operation on its {@link Slot} removes it.
+ * The code calls the index the "list", and an index key a "line".
  *
- * <p>Whoever changes a key has its {@linkplain #lock lock}.
+ * <p>A caller that changes a key must hold its {@linkplain #lock lock}.
  */
 final class Content {
 
-    /** The expiry of what does not expire. */
+    /** The expiry time of an entry that never expires. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The expiry of an entry that has expired or was evicted since it was found. */
+    /** The expiry time of an entry that has expired or been evicted since it was looked up. */
     static final long GONE = 0;
 
-    /** The expiry of what was read without it, because that is faster. */
+    /** Marks an expiry time that the lookup skipped, for speed. */
     private static final long NOT_READ = Long.MAX_VALUE - 1;
 
     /**
-     * How much later kept entries expire in the store: 1,115 years. So their times differ from all
-     * others. On disk: never change.
+     * The offset added to a kept entry's expiry time: 1,115 years, so that it cannot be confused
+     * with a real time. On disk: never change.
      */
     private static final long KEPT_MILLIS = 1L << 45;
 
-    /** Added to the name of a cache. JCache asks for names without a colon. On disk. */
+    /**
+     * The suffix of the expiry index's bucket. JCache advises against colons in cache names. On
+     * disk.
+     */
     private static final String LIST = ":expiry";
 
     private static final byte[] EMPTY = {};
 
-    /** A page ends when it has this many entries, or bytes. */
+    /** A page ends when it reaches either of these limits. */
     private static final int PAGE_ENTRIES = 256;
 
     private static final int PAGE_BYTES = 1 << 20;
@@ -59,7 +64,10 @@ final class Content {
     private final Bucket bucket;
     private final KeyLocks locks = new KeyLocks();
 
-    /** Lists the kept entries: time, 8 bytes, and key. Null if there were never any. */
+    /**
+     * The expiry index. Its keys are the time (8 bytes) and the entry's key. Null until it is
+     * needed.
+     */
     private volatile @Nullable Bucket list;
 
     /** Null if the cache has no size bound. */
@@ -68,14 +76,15 @@ final class Content {
     private volatile boolean hasUnmigratedKeys;
 
     /**
-     * A value in the store.
+     * A stored value and its expiry time.
      *
-     * @param expiryMillis for {@link #expiryMillis(byte[], Stored)}
+     * @param expiryMillis may be {@code NOT_READ}; resolve it with {@link #expiryMillis(byte[],
+     *     Stored)}
      */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Stored(byte[] value, long expiryMillis) {
 
-        /** Whether it was kept beyond its time. */
+        /** Whether this is a kept entry that is past its real expiry time. */
         boolean hasExpired(long nowMillis) {
             return expiryMillis <= nowMillis;
         }
@@ -90,7 +99,8 @@ final class Content {
     /**
      * Checks the name of a new cache.
      *
-     * @throws IllegalArgumentException if the store has other uses for a bucket of this name
+     * @throws IllegalArgumentException if the name is reserved for the default bucket or an expiry
+     *     index
      */
     static void checkName(String cache) {
         if (cache.isEmpty() || cache.endsWith(LIST)) {
@@ -102,7 +112,10 @@ final class Content {
         }
     }
 
-    /** The list last: without it nobody would know of kept entries that they have expired. */
+    /**
+     * Deletes a cache. The index goes after the entries, since kept entries are never removed
+     * without it.
+     */
     static void drop(LogKV store, String cache) {
         store.dropBucket(cache);
         store.dropBucket(cache + LIST);
@@ -113,7 +126,7 @@ final class Content {
         return call(() -> Catalog.read(store, bucket.name()));
     }
 
-    /** Records that all entries have the present layout, and are of this version. */
+    /** Records in the catalog that all entries have the current layout and this version. */
     void describe(String version) {
         run(() -> Catalog.write(store, bucket.name(), version));
     }
@@ -149,14 +162,17 @@ final class Content {
         return locks.lock(key);
     }
 
-    /** Begins to keep entries that expire. Those that are there already end without a word. */
+    /**
+     * Creates the expiry index, so that new entries can be kept. Existing entries still expire
+     * silently.
+     */
     void keepExpired() {
         if (list == null) {
             list = store.bucket(bucket.name() + LIST);
         }
     }
 
-    /** Whether entries are kept, or were. */
+    /** Whether the cache has an expiry index, and so may contain kept entries. */
     boolean hasKept() {
         return list != null;
     }
@@ -167,7 +183,7 @@ final class Content {
         return stored == null || stored.hasExpired(nowMillis) ? null : stored.value;
     }
 
-    /** Returns what is stored under a key, also if it was kept and has expired, or null. */
+    /** Returns the value stored under a key, including an expired kept entry, or null. */
     @Nullable Stored find(byte[] key) {
         if (!hasKept()) {
             byte[] value = call(() -> bucket.get(key));
@@ -177,7 +193,9 @@ final class Content {
         return entry == null ? null : new Stored(entry.value(), expiryMillis(entry.expiry()));
     }
 
-    /** Returns when something that was found expires: {@link #NEVER}, or {@link #GONE}. */
+    /**
+     * Returns the expiry time of a looked-up entry, which may be {@link #NEVER} or {@link #GONE}.
+     */
     long expiryMillis(byte[] key, Stored stored) {
         if (stored.expiryMillis != NOT_READ) {
             return stored.expiryMillis;
@@ -190,7 +208,7 @@ final class Content {
         return call(() -> bucket.entry(key));
     }
 
-    /** Returns when an entry really expires. */
+    /** Converts an expiry time in the engine to the entry's real expiry time. */
     static long expiryMillis(@Nullable Instant expiry) {
         if (expiry == null) {
             return NEVER;
@@ -199,7 +217,7 @@ final class Content {
         return millis < KEPT_MILLIS ? millis : millis - KEPT_MILLIS;
     }
 
-    /** Whether an entry with this expiry in the store is kept. */
+    /** Whether this expiry time in the engine belongs to a kept entry. */
     static boolean isKept(@Nullable Instant expiry) {
         return expiry != null && expiry.toEpochMilli() >= KEPT_MILLIS;
     }
@@ -210,7 +228,7 @@ final class Content {
                 () -> Stream.of(bucket.first(), bucket.last()).filter(Objects::nonNull).toList());
     }
 
-    /** Returns the unexpired entries, in pages that are read when they are asked for. */
+    /** Returns the unexpired entries in lazily read pages. */
     Iterable<List<Entry>> pages(LongSupplier nowMillis) {
         return () ->
                 Stream.iterate(
@@ -242,8 +260,8 @@ final class Content {
     /**
      * Stores a value.
      *
-     * @param isKept whether a listener wants to hear when it expires
-     * @return how many entries were evicted
+     * @param isKept whether an expiry listener is registered
+     * @return the number of evicted entries
      */
     int put(byte[] key, byte[] value, long expiryMillis, boolean isKept) {
         return change(
@@ -254,11 +272,11 @@ final class Content {
     }
 
     /**
-     * Has an entry expire at another time, if it is still there. {@link #clear} and eviction take
-     * no key locks, and what they have deleted must not come back.
+     * Changes an entry's expiry time, if the entry still exists. This needs a transaction: {@link
+     * #clear} and eviction take no key locks, and entries that they delete must not reappear.
      *
-     * @param isKept whether a listener wants to hear when it expires
-     * @return how many entries were evicted
+     * @param isKept whether an expiry listener is registered
+     * @return the number of evicted entries
      */
     int renew(byte[] key, long expiryMillis, boolean isKept) {
         return change(
@@ -274,7 +292,10 @@ final class Content {
                                 }));
     }
 
-    /** Moves an entry of layout 1 to a hashed key, unless that has an entry already. */
+    /**
+     * Moves a layout 1 entry to its hashed key. If that key already has an entry, the old one is
+     * just deleted.
+     */
     void move(byte[] from, StoredKey to) {
         Runnable write =
                 () ->
@@ -294,7 +315,7 @@ final class Content {
         change(to.id(), () -> change(from, write));
     }
 
-    /** For the migration: a size bound does not see this. */
+    /** Deletes keys in one batch. Only for the migration, because it bypasses the size bound. */
     void deleteAtomically(List<byte[]> keys) {
         run(() -> store.write(batch -> keys.forEach(key -> batch.delete(bucket, key))));
     }
@@ -320,19 +341,22 @@ final class Content {
         return call(() -> bound.change(key, write));
     }
 
-    /** Removes an obsolete line early: in a bounded cache, such lines would outgrow the entries. */
+    /**
+     * Removes an obsolete index entry early. In a bounded cache, the index would otherwise outgrow
+     * the data.
+     */
     private void unlist(byte[] key, Instant expiry) {
         if (isKept(expiry)) {
             strike(line(expiryMillis(expiry), key));
         }
     }
 
-    /** Returns when the store lets go of an entry that is kept. */
+    /** Returns the expiry time that the engine stores for a kept entry. */
     private static Instant kept(long expiryMillis) {
         return Instant.ofEpochMilli(expiryMillis + KEPT_MILLIS);
     }
 
-    /** Returns the line of a kept entry in the list. */
+    /** Returns the index key of a kept entry. */
     private static byte[] line(long expiryMillis, byte[] key) {
         return ByteBuffer.allocate(Long.BYTES + key.length).putLong(expiryMillis).put(key).array();
     }
@@ -341,7 +365,7 @@ final class Content {
         change(key, () -> bucket.delete(key));
     }
 
-    /** Deletes an entry that was kept and has expired, without a word. */
+    /** Deletes an expired kept entry without notifying listeners. */
     void deleteExpired(byte[] key, long nowMillis) {
         try (KeyLocks.Held _ = lock(key)) {
             Stored stored = find(key);
@@ -368,9 +392,9 @@ final class Content {
     }
 
     /**
-     * Returns the next lines of the list whose time has come. It is empty at the end.
+     * Returns the next page of index keys that are due, or an empty list at the end.
      *
-     * @param after the line before the first of them, or null to begin
+     * @param after the last index key of the previous page, or null for the first page
      */
     List<byte[]> due(byte @Nullable [] after, long nowMillis) {
         Bucket list = this.list;
@@ -382,12 +406,14 @@ final class Content {
         return call(() -> page(list, range, nowMillis)).stream().map(Entry::key).toList();
     }
 
-    /** Returns the key in a line of the list. The entry may have changed since. */
+    /**
+     * Extracts the entry's key from an index key. The entry may have changed since it was indexed.
+     */
     static byte[] keyOf(byte[] line) {
         return Arrays.copyOfRange(line, Long.BYTES, line.length);
     }
 
-    /** Removes a line from the list, once its entry is gone. */
+    /** Deletes an index entry that is no longer needed. */
     void strike(byte[] line) {
         Bucket list = this.list;
         if (list != null) {

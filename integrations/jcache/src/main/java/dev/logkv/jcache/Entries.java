@@ -9,7 +9,7 @@ import javax.cache.expiry.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a cache as its users see them: with types, expiry and listeners.
+ * The typed view of a cache's {@link Content}, with codecs, expiry policy and listeners.
  *
  * <p>Reads take no lock. Every change goes through a {@link Slot}, which holds the key's lock.
  */
@@ -29,7 +29,10 @@ record Entries<K, V>(
         return value != null && (!values.isUnreadableMiss() || values.decode(key, value) != null);
     }
 
-    /** Returns the value of a key, or null. This is an access, which may change its expiry. */
+    /**
+     * Returns the value of a key, or null. A hit counts as an access, which may change the expiry
+     * time.
+     */
     @Nullable V get(K key) {
         StoredKey encoded = keys.encode(key);
         byte[] bytes = find(key, encoded);
@@ -46,7 +49,7 @@ record Entries<K, V>(
         return stored != null && keys.owns(key, encoded, stored) ? encoded.unwrap(stored) : null;
     }
 
-    /** Tells the expiry policy that an entry was read. */
+    /** Applies the expiry policy after a read. */
     void access(K key, StoredKey encoded) {
         Duration duration = expiry.ofAccessed();
         if (duration != null) {
@@ -66,9 +69,9 @@ record Entries<K, V>(
     }
 
     /**
-     * Removes the entry of a line in the expiry index, if it has expired.
+     * Removes the entry that an expiry index key refers to, if it has expired.
      *
-     * @throws javax.cache.CacheException if its key cannot be read, so that no listener was told
+     * @throws javax.cache.CacheException if its key cannot be decoded; no listener is notified then
      */
     void expire(byte[] line) {
         byte[] id = Content.keyOf(line);
@@ -81,12 +84,13 @@ record Entries<K, V>(
                 }
             }
         } finally {
-            content.deleteExpired(id, clock.millis()); // without its line it would stay forever
+            content.deleteExpired(
+                    id, clock.millis()); // it would never expire without its index entry
             content.strike(line);
         }
     }
 
-    /** Returns all entries, in pages that are read when they are asked for. */
+    /** Returns all entries in lazily read pages. */
     Iterable<List<Entry>> pages() {
         return content.pages(clock::millis);
     }

@@ -9,8 +9,9 @@ import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the entries of a cache. An unreadable entry is skipped if that is a miss. Otherwise
- * {@link #next} throws for it, and {@link #remove} can remove it.
+ * Iterates over the entries of a cache. With {@code logkv.unreadable=miss}, unreadable entries are
+ * skipped. Otherwise {@link #next} throws for such an entry, and {@link #remove} can remove it. Not
+ * thread-safe.
  */
 final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 

@@ -6,7 +6,7 @@ import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** What has happened to an entry. Each call for a value decodes a copy of what was stored. */
+/** An entry event for listeners. Values are decoded on demand, and each call returns a new copy. */
 final class Event<K, V> extends CacheEntryEvent<K, V> {
 
     private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ final class Event<K, V> extends CacheEntryEvent<K, V> {
     private final transient @Nullable Supplier<@Nullable V> old;
 
     /**
-     * @param value null if the entry is gone
+     * @param value null if the entry was removed or has expired
      * @param old null if the entry is new
      */
     Event(

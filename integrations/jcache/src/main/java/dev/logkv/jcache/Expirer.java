@@ -9,8 +9,8 @@ import javax.cache.CacheException;
 import javax.cache.event.EventType;
 
 /**
- * Removes entries in time that were kept because a listener wants to hear of their end. Also those
- * of an earlier run.
+ * The background task that removes expired entries and notifies expiry listeners. It follows the
+ * expiry index of {@link Content}, so it also finds entries from earlier runs.
  */
 final class Expirer {
 
@@ -27,7 +27,9 @@ final class Expirer {
         this.clock = clock;
     }
 
-    /** Has the worker look every second, if there is or will be something to remove. */
+    /**
+     * Schedules the task to run every second, if the cache has an expiry index or now needs one.
+     */
     void begin(Listeners<?, ?> listeners, ScheduledExecutorService worker) {
         if (listeners.hear(EventType.EXPIRED)) {
             content.keepExpired();
@@ -37,7 +39,7 @@ final class Expirer {
         }
     }
 
-    /** Removes all that have expired by now, and tells the listeners. */
+    /** Removes all indexed entries that have expired, and notifies the listeners. */
     void expire() {
         long now = clock.millis();
         byte[] last = null;

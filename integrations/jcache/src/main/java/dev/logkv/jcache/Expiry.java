@@ -10,8 +10,8 @@ import javax.cache.expiry.ExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a policy when entries expire. If it fails, new entries do not expire, and others keep their
- * time.
+ * Computes expiry times from an {@link ExpiryPolicy}. If the policy throws, new entries do not
+ * expire and existing ones keep their expiry time.
  */
 final class Expiry {
 
@@ -23,7 +23,7 @@ final class Expiry {
         this.policy = policy;
     }
 
-    /** Whether there is no need to ask. */
+    /** Whether the policy is the eternal one, which need not be called. */
     boolean isEternal() {
         return policy instanceof EternalExpiryPolicy;
     }
@@ -36,13 +36,13 @@ final class Expiry {
         return after(ask(policy::getExpiryForUpdate), nowMillis, beforeMillis);
     }
 
-    /** Returns null if access does not change when an entry expires. */
+    /** Returns the time to live after an access, or null if an access does not change it. */
     @Nullable Duration ofAccessed() {
         return isEternal() ? null : ask(policy::getExpiryForAccess);
     }
 
     /**
-     * @param unchangedMillis the result without a duration
+     * @param unchangedMillis supplies the result if {@code duration} is null
      */
     private static long after(
             @Nullable Duration duration, long nowMillis, LongSupplier unchangedMillis) {

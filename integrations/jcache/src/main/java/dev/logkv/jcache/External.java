@@ -15,8 +15,9 @@ import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loader and the writer of a cache, if it has them. Their failures are wrapped as JCache
- * specifies, including checked exceptions, which Kotlin code throws without declaring them.
+ * Calls a cache's optional {@link CacheLoader} and {@link CacheWriter}. Their failures are wrapped
+ * as JCache specifies, including checked exceptions, which Kotlin code throws without declaring
+ * them.
  */
 final class External<K, V> {
 
@@ -34,7 +35,7 @@ final class External<K, V> {
         this.writer = writers == null || !configuration.isWriteThrough() ? null : writers.create();
     }
 
-    /** Whether reads ask the loader for what is not in the cache. */
+    /** Whether a cache miss calls the loader. */
     boolean isReadThrough() {
         return isReadThrough;
     }
@@ -43,7 +44,7 @@ final class External<K, V> {
         return writer != null;
     }
 
-    /** Returns what the loader has, or null if there is nothing or reads do not ask it. */
+    /** Loads a value. Returns null if the loader has none or the cache is not read-through. */
     @Nullable V readThrough(K key) {
         return isReadThrough ? load(key) : null;
     }
@@ -58,7 +59,7 @@ final class External<K, V> {
         }
     }
 
-    /** Returns what the loader has. Values may be null. */
+    /** Loads several keys. The result may contain null values. */
     Map<K, V> loadAll(Set<K> keys) {
         try {
             Map<K, V> loaded = loader == null ? null : loader.loadAll(keys);
@@ -90,10 +91,10 @@ final class External<K, V> {
     }
 
     /**
-     * Writes entries.
+     * Passes entries to the writer.
      *
-     * @param failed receives the keys of those that were not written
-     * @return why, or null
+     * @param failed receives the keys that were not written
+     * @return the writer's failure, or null
      */
     @Nullable CacheWriterException writeAll(
             Map<? extends K, ? extends V> map, Collection<? super K> failed) {

@@ -2,7 +2,9 @@ package dev.logkv.jcache;
 
 import java.lang.reflect.Field;
 
-/** What the provider has to know about Hibernate, on which it does not depend. */
+/**
+ * Special cases for Hibernate, which is detected by class and cache names and is not a dependency.
+ */
 final class Hibernate {
 
     static final String UNVERSIONED_WARNING =
@@ -16,7 +18,10 @@ final class Hibernate {
 
     private static final String PACKAGE = "org.hibernate.cache.";
 
-    /** Frames between here and the region factory, with room for a proxy around the manager. */
+    /**
+     * The stack depth searched for Hibernate's region factory. Allows for a proxy around the
+     * manager.
+     */
     private static final int FRAMES_MAX = 12;
 
     private Hibernate() {}

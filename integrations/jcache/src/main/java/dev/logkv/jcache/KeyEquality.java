@@ -14,7 +14,7 @@ final class KeyEquality {
 
     private static final int RECENT_KEYS = 1024;
 
-    /** One of this many keys is compared with its deserialized copy. */
+    /** One key in this many is compared with its deserialized copy. */
     private static final int SAMPLE_INTERVAL = 256;
 
     private final Content content;
@@ -32,7 +32,10 @@ final class KeyEquality {
         this.decoder = decoder;
     }
 
-    /** Returns the key under the id of an equal, recently used key, if that has an entry. */
+    /**
+     * Returns {@code encoded}, or the same key with the id of an equal, recently used key that has
+     * an entry.
+     */
     StoredKey unify(Object key, int hash, StoredKey encoded) {
         byte[] other;
         boolean isSampled;
@@ -63,7 +66,7 @@ final class KeyEquality {
         return previous == null ? id : previous;
     }
 
-    /** Whether a key equals the one that is stored under its id with other bytes. */
+    /** Whether a key equals a stored key that has the same id but different bytes. */
     boolean matches(Object key, StoredKey stored) {
         Outcome outcome = compare(key, stored);
         if (outcome == Outcome.DIFFERENT) {
@@ -94,7 +97,10 @@ final class KeyEquality {
         }
     }
 
-    /** Not for Hibernate's keys, which compare the hash codes of earlier runs. */
+    /**
+     * Logs the problem, except for Hibernate's keys, which compare cached hash codes from earlier
+     * runs.
+     */
     private void warn(Object key, String problem) {
         if (!Hibernate.owns(key.getClass())) {
             warning.log(

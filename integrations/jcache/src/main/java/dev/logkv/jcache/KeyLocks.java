@@ -5,14 +5,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A lock for each key that somebody changes at the moment. So nobody waits for the loader, writer
- * or listener of another key.
+ * Per-key reentrant locks, which exist only while they are held or awaited. Keys never share a
+ * lock, so no thread waits for the loader, writer or listener of another key. Thread-safe.
  */
 final class KeyLocks {
 
     private final ConcurrentHashMap<ByteBuffer, Lock> locks = new ConcurrentHashMap<>();
 
-    /** Waits until no other thread has the key. */
+    /** Locks a key, blocking while another thread holds it. */
     Held lock(byte[] key) {
         ByteBuffer name = ByteBuffer.wrap(key);
         Lock lock =
@@ -36,11 +36,11 @@ final class KeyLocks {
 
         private static final long serialVersionUID = 1L;
 
-        /** Who has it or waits for it. Guarded by the entry of the map. */
+        /** The number of holds and waiting threads. Guarded by the map entry. */
         private int users;
     }
 
-    /** A key that the calling thread has. */
+    /** A key lock held by the calling thread. Closing it unlocks the key. */
     final class Held implements AutoCloseable {
 
         private final ByteBuffer name;

@@ -7,15 +7,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Moves the entries of a cache from layout 1, in which every key is direct, to their present ids.
- * Each step is atomic, so it can be repeated after a crash.
+ * Migrates a cache from layout 1, in which every key is direct, by moving entries to their current
+ * ids. Each step is atomic, so the migration can be repeated after a crash.
  */
 final class KeyMigration<K> {
 
     private final Content content;
     private final Keys<K> keys;
 
-    /** Ids of equal keys that have different values. Which is the latest is unknown. */
+    /** Ids of equal keys that have different values. It is unknown which value is newer. */
     private final List<byte[]> ambiguous = new ArrayList<>();
 
     private final OneWarning leftBehind = new OneWarning();
@@ -25,9 +25,9 @@ final class KeyMigration<K> {
         this.keys = keys;
     }
 
-    /** Returns whether every entry has its present id now. */
+    /** Runs the migration, and returns whether every entry was migrated. */
     boolean run() {
-        // Time 0 includes expired entries of which a listener has yet to be told.
+        // Time 0 includes expired entries whose listeners have not been notified yet.
         for (List<Entry> page : content.pages(() -> 0)) {
             for (Entry entry : page) {
                 if (!StoredKey.isHashed(entry.key())) {
@@ -48,7 +48,7 @@ final class KeyMigration<K> {
         StoredKey key;
         try {
             key = keys.recode(old.key());
-        } catch (RuntimeException e) { // also from the key's own hashCode
+        } catch (RuntimeException e) { // the key's hashCode may throw too
             leftBehind.log(
                     ("the cache %s has keys of an earlier release that cannot be migrated (%s); only"
                                     + " keys that serialize to the same bytes find them, and each start"

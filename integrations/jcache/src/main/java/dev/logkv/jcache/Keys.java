@@ -9,10 +9,10 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the keys of a cache to those of its bucket, so that equal keys are one entry.
+ * Maps cache keys to bucket keys, so that equal keys share one entry.
  *
- * <p>A codec gives equal keys equal bytes by contract. A serialized key is identified by its {@link
- * CanonicalForm}.
+ * <p>A key codec must encode equal keys to equal bytes. A serialized key is identified by its
+ * {@link CanonicalForm}.
  */
 final class Keys<K> {
 
@@ -31,7 +31,7 @@ final class Keys<K> {
     private final CheckedCodec<K> codec;
     private final Content content;
 
-    /** Null if the cache has a key codec of its own. */
+    /** Null if the cache has a custom key codec. */
     private final @Nullable Serialization serialization;
 
     private final KeyEquality equality;
@@ -47,7 +47,10 @@ final class Keys<K> {
         codec.check(key);
     }
 
-    /** Also takes over an entry that the migration has left under the key's bytes. */
+    /**
+     * Encodes a key. Also migrates its entry, if the migration left one under the key's serialized
+     * bytes.
+     */
     StoredKey encode(K key) {
         StoredKey encoded = identify(key);
         byte[] bytes = encoded.bytes();
@@ -64,14 +67,14 @@ final class Keys<K> {
         if (serialization == null || key instanceof Enum || DIRECT.contains(key.getClass())) {
             return StoredKey.of(bytes(key));
         }
-        int hash = key.hashCode(); // first: it may set a field that caches it
+        int hash = key.hashCode(); // before serializing: it may set a field that caches the hash
         byte[] bytes = bytes(key);
         return equality.unify(
                 key, hash, StoredKey.hashed(CanonicalForm.of(key, serialization), bytes));
     }
 
     /**
-     * Returns the present form of a key that layout 1 stored as these bytes.
+     * Converts a layout 1 key to the current layout.
      *
      * @throws RuntimeException if the key is unreadable, or its class has changed
      */
@@ -90,13 +93,16 @@ final class Keys<K> {
         return codec.decode(key.bytes(), () -> "read a key");
     }
 
-    /** Whether what the bucket has under a key's id belongs to that key. */
+    /** Whether the entry stored under a key's id belongs to that key. */
     boolean owns(K key, StoredKey encoded, byte[] stored) {
         StoredKey owner = StoredKey.read(encoded.id(), stored);
         return Arrays.equals(owner.bytes(), encoded.bytes()) || equality.matches(key, owner);
     }
 
-    /** Warns if earlier runs have left keys of another kind: the cache would just seem empty. */
+    /**
+     * Warns if the first or last stored key cannot be decoded. After a change of key codec or type,
+     * the cache would otherwise just appear empty.
+     */
     void warnOfForeignKeys() {
         try {
             content.outerEntries()

@@ -17,7 +17,10 @@ import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** The listeners of a cache. Asynchronous ones get all events in order, on one thread. */
+/**
+ * Registers a cache's entry listeners and dispatches events to them. Asynchronous listeners receive
+ * all events in order, on one thread.
+ */
 final class Listeners<K, V> {
 
     private static final System.Logger LOG = System.getLogger(StoreAddress.LOGGER);
@@ -31,7 +34,7 @@ final class Listeners<K, V> {
             @Nullable CacheEntryEventFilter<? super K, ? super V> filter) {}
 
     /**
-     * @param worker runs one task after the other
+     * @param worker must run its tasks sequentially
      */
     Listeners(Executor worker) {
         this.worker = worker;
@@ -58,7 +61,7 @@ final class Listeners<K, V> {
                 });
     }
 
-    /** Deregisters all. Events that wait for their thread are forgotten. */
+    /** Deregisters all listeners. Queued asynchronous events are dropped. */
     void close() {
         registrations.forEach(registration -> deregister(registration.configuration));
     }
@@ -67,7 +70,7 @@ final class Listeners<K, V> {
         return registrations.isEmpty();
     }
 
-    /** Whether somebody listens to events of a type. */
+    /** Whether any listener is registered for this event type. */
     boolean hear(EventType type) {
         for (Registration<K, V> registration : registrations) {
             if (isFor(registration.listener, type)) {
@@ -87,9 +90,10 @@ final class Listeners<K, V> {
     }
 
     /**
-     * Tells all listeners. The caller has the key's lock, so events of a key come in order.
+     * Notifies all listeners. The caller holds the key's lock, so the events of a key are ordered.
      *
-     * @throws CacheEntryListenerException if a synchronous listener failed; the others were told
+     * @throws CacheEntryListenerException if a synchronous listener failed; the others are still
+     *     notified
      */
     void tell(Event<K, V> event) {
         CacheEntryListenerException failure = null;
@@ -142,7 +146,7 @@ final class Listeners<K, V> {
         }
     }
 
-    @SuppressWarnings("unchecked") // the listener is for the type of event
+    @SuppressWarnings("unchecked") // isFor has checked the listener's type
     private static <K, V> void deliver(
             CacheEntryListener<? super K, ? super V> listener, Event<K, V> event) {
         Iterable<CacheEntryEvent<? extends K, ? extends V>> events = List.of(event);

@@ -8,7 +8,7 @@ import javax.cache.integration.CacheLoaderException;
 import javax.cache.integration.CompletionListener;
 import org.jspecify.annotations.Nullable;
 
-/** Brings what the loader of a cache has into the cache. */
+/** Fills a cache from its loader, for read-through and {@code loadAll}. */
 final class Loading<K, V> {
 
     private static final System.Logger LOG = System.getLogger(StoreAddress.LOGGER);
@@ -21,7 +21,7 @@ final class Loading<K, V> {
         this.external = external;
     }
 
-    /** Loads a key that was missing, unless somebody else has done so. */
+    /** Loads a missing key, unless another thread has stored it in the meantime. */
     @Nullable V load(K key) {
         try (Slot<K, V> slot = entries.open(key)) {
             V present = slot.value();
@@ -37,10 +37,10 @@ final class Loading<K, V> {
     }
 
     /**
-     * Loads several keys. Nobody else changes them meanwhile.
+     * Loads several keys while holding their locks.
      *
-     * @param isReplacing whether loaded values take the place of those that are there
-     * @return what is in the cache then, without keys that the loader does not have
+     * @param isReplacing whether loaded values replace existing ones
+     * @return the resulting values, without the keys that the loader did not return
      */
     Map<K, V> load(Set<K> keys, boolean isReplacing) {
         Map<K, V> result = new HashMap<>();
@@ -78,7 +78,7 @@ final class Loading<K, V> {
         return result;
     }
 
-    /** Stores what the loader had without being asked. */
+    /** Stores an entry that the loader returned although it was not requested. */
     private void add(K key, V value, boolean isReplacing) {
         try (Slot<K, V> slot = entries.open(key)) {
             if (isReplacing || !slot.isPresent()) {
@@ -88,9 +88,9 @@ final class Loading<K, V> {
     }
 
     /**
-     * Loads several keys on a thread of its own.
+     * Loads several keys on a new virtual thread.
      *
-     * @param keys belong to it from now on
+     * @param keys owned by that thread, which may modify the set
      */
     void start(Set<K> keys, boolean isReplacing, @Nullable CompletionListener listener) {
         Thread.ofVirtual().name("logkv-cache-loader").start(() -> run(keys, isReplacing, listener));

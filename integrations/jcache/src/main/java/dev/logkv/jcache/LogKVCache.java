@@ -26,10 +26,10 @@ import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache whose entries are in a bucket.
+ * A JCache {@link Cache} backed by one bucket. Thread-safe.
  *
- * <p>Methods that change an entry are atomic among all users of the cache. The writer, the loader
- * and synchronous listeners of a key are called with its lock held.
+ * <p>Methods that change an entry are atomic across all users of the cache. The writer, the loader
+ * and synchronous listeners are called with the key's lock held.
  */
 final class LogKVCache<K, V> implements Cache<K, V> {
 
@@ -50,16 +50,14 @@ final class LogKVCache<K, V> implements Cache<K, V> {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile boolean hasEntered;
 
-    /**
-     * For asynchronous listeners, and for entries that expire while a listener wants to hear it.
-     */
+    /** Runs asynchronous listeners and the {@link Expirer}. */
     private final ScheduledExecutorService worker;
 
     /** Guarded by this. */
     private final LogKVConfiguration<K, V> configuration;
 
     /**
-     * @param configuration belongs to this cache
+     * @param configuration owned by this cache
      */
     LogKVCache(
             LogKVCacheManager manager,
@@ -103,7 +101,9 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         this.expirer = new Expirer(content, entries, clock);
     }
 
-    /** Begins with what the settings and the configuration ask for. Called once. */
+    /**
+     * Prepares the stored entries, and enables the configured listeners and MBeans. Called once.
+     */
     void begin(Settings.OfCache settings) {
         shared.enter(settings, new KeyMigration<>(content, entries.keys())::run);
         hasEntered = true;
@@ -229,7 +229,10 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         }
     }
 
-    /** Compares the value. If it is another one, it counts as read. */
+    /**
+     * Whether the entry has the expected value. A mismatch counts as an access for the expiry
+     * policy.
+     */
     private boolean isStill(Slot<K, V> slot, V expected, long start) {
         V value = slot.value();
         statistics.countGet(value != null, start);
@@ -359,8 +362,8 @@ final class LogKVCache<K, V> implements Cache<K, V> {
     }
 
     /**
-     * Returns an iterator that reads the entries in pages. It may or may not show what is written
-     * meanwhile.
+     * Returns a weakly consistent iterator: it reads in pages, and may or may not reflect
+     * concurrent writes.
      */
     @Override
     public Iterator<Cache.Entry<K, V>> iterator() {
@@ -384,7 +387,7 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         return CacheEntry.unwrap(type, configuration());
     }
 
-    /** Returns a copy of the present configuration. */
+    /** Returns a copy of the current configuration. */
     synchronized CompleteConfiguration<K, V> configuration() {
         return new LogKVConfiguration<>(
                 configuration, configuration.keyCodec(), configuration.valueCodec());
@@ -428,7 +431,7 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         return expirer;
     }
 
-    /** What is in a directory stays there. */
+    /** Closes the cache. Its entries persist unless the store is in memory. */
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
@@ -449,7 +452,7 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         return isClosed.get();
     }
 
-    /** Returns the {@link Bucket} of this cache, for all that JCache has no methods for. */
+    /** Gives access to the cache's {@link Bucket}, for operations that JCache lacks. */
     @Override
     public <T> T unwrap(Class<T> type) {
         return CacheEntry.unwrap(type, this, content.bucket());

@@ -18,7 +18,7 @@ import javax.cache.configuration.Configuration;
 import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The caches in one store. */
+/** A JCache {@link CacheManager} whose caches are the buckets of one store. Thread-safe. */
 final class LogKVCacheManager implements CacheManager {
 
     private final LogKVCachingProvider provider;
@@ -32,7 +32,7 @@ final class LogKVCacheManager implements CacheManager {
     /** By name. Guarded by this. */
     private final Map<String, LogKVCache<?, ?>> caches = new TreeMap<>();
 
-    /** The names of all caches that were ever created. Guarded by this. */
+    /** The names of all caches that this manager has created. Guarded by this. */
     private final Set<String> created = new TreeSet<>();
 
     private final OneWarning unversionedHibernate = new OneWarning();
@@ -138,14 +138,17 @@ final class LogKVCacheManager implements CacheManager {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // as JCache has it: who asks without types knows them
+    @SuppressWarnings("unchecked") // JCache leaves the types to the caller here
     public synchronized <K, V> @Nullable Cache<K, V> getCache(String cacheName) {
         checkOpen();
         warnIfHibernateIsUnversioned(requireNonNull(cacheName, "cacheName"));
         return (Cache<K, V>) caches.get(cacheName);
     }
 
-    /** Hibernate asks for each of its caches by name, whether or not it then creates it. */
+    /**
+     * Hooked into {@code getCache}, which Hibernate calls for every cache, even one that it does
+     * not create.
+     */
     private void warnIfHibernateIsUnversioned(String cacheName) {
         if (!store.isInMemory()
                 && !unversionedHibernate.isLogged()
@@ -161,7 +164,10 @@ final class LogKVCacheManager implements CacheManager {
         return List.copyOf(caches.keySet());
     }
 
-    /** Deletes also what an earlier run has left of a cache that was not created again. */
+    /**
+     * Deletes a cache's entries, including those of an earlier run if the cache was not created
+     * again.
+     */
     @Override
     public void destroyCache(String cacheName) {
         checkOpen();
@@ -190,7 +196,7 @@ final class LogKVCacheManager implements CacheManager {
         return (LogKVCache<?, ?>) cache;
     }
 
-    /** Lets go of a cache that closes. */
+    /** Deregisters a closing cache, and deletes its entries if the store is in memory. */
     void forget(LogKVCache<?, ?> cache) {
         synchronized (this) {
             caches.remove(cache.getName(), cache);
@@ -221,7 +227,7 @@ final class LogKVCacheManager implements CacheManager {
         return isClosed;
     }
 
-    /** Returns the {@link LogKV} of these caches, for all that JCache has no methods for. */
+    /** Gives access to the underlying {@link LogKV}, for operations that JCache lacks. */
     @Override
     public <T> T unwrap(Class<T> type) {
         return CacheEntry.unwrap(type, this, store.store());

@@ -14,34 +14,36 @@ import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes cache managers whose caches are buckets of a LogKV store.
+ * A JCache provider that stores each cache in a bucket of a LogKV store. Thread-safe.
  *
- * <p>The URI of a manager says where the store is. {@code file:///var/lib/shop/caches}, or what
- * {@link java.nio.file.Path#toUri} returns, is a directory: caches that are created there again
- * have the entries of the last run. {@code logkv:memory}, the default, is a store that ends with
- * its manager. {@code logkv:memory/NAME} is another one.
+ * <p>A manager's URI locates the store. {@code file:///var/lib/shop/caches}, as {@link
+ * java.nio.file.Path#toUri} returns it, is a directory: a cache that is created there again has the
+ * entries of the previous run. {@code logkv:memory}, the default, is an in-memory store that is
+ * discarded when its manager closes. {@code logkv:memory/NAME} is a separate in-memory store.
  *
  * <p>The constants of this class name the settings. Each can be a property of the manager, or be in
  * the query of its URI, which takes precedence: {@code file:caches?logkv.max.bytes=1GB}. A URI that
- * ends in {@code .properties} names a file of settings, with {@code logkv.directory} among them.
- * {@code logkv.cache.NAME.max.bytes} overrides {@code logkv.max.bytes} for one cache, and likewise
- * for all settings but {@link #MEMORY_BYTES} and {@link #COMPRESSION}.
+ * ends in {@code .properties} names a settings file, which must include {@code logkv.directory}.
+ * All settings except {@link #MEMORY_BYTES} and {@link #COMPRESSION} can be overridden per cache:
+ * for example, {@code logkv.cache.NAME.max.bytes} overrides {@code logkv.max.bytes}.
  */
 public final class LogKVCachingProvider implements CachingProvider {
 
     /**
-     * Property of a manager: memory for recent writes, outside the heap, in bytes. See {@link
-     * dev.logkv.Options.Builder#memoryBudget}.
+     * Setting: the off-heap memory budget for the memtables, in bytes or with a unit such as {@code
+     * 256MB}. See {@link dev.logkv.Options.Builder#memoryBudget}.
      */
     public static final String MEMORY_BYTES = "logkv.memory.bytes";
 
-    /** Property of a manager: {@code none} or {@code lz4}, which needs {@code logkv-lz4}. */
+    /**
+     * Setting: table compression, {@code none} (the default) or {@code lz4}, which needs {@code
+     * logkv-lz4}.
+     */
     public static final String COMPRESSION = "logkv.compression";
 
     /**
-     * Property of a manager: which classes its caches may deserialize, as a pattern of {@link
-     * java.io.ObjectInputFilter.Config#createFilter}. Without it, all that the JVM's own filter
-     * admits.
+     * Setting: the classes that caches may deserialize, as a pattern for {@link
+     * java.io.ObjectInputFilter.Config#createFilter}. By default only the JVM-wide filter applies.
      */
     public static final String SERIAL_FILTER = "logkv.serial.filter";
 
@@ -52,20 +54,21 @@ public final class LogKVCachingProvider implements CachingProvider {
     public static final String MAX_BYTES = "logkv.max.bytes";
 
     /**
-     * Setting: how long after its last write an entry expires, such as {@code 10m}, in caches whose
-     * configuration has no expiry policy. Default {@code none}.
+     * Setting: the time to live after each write, such as {@code 10m}, for caches that are
+     * configured without an expiry policy. Default {@code none}.
      */
     public static final String EXPIRY = "logkv.expiry";
 
     /**
-     * Setting: {@code miss} treats an entry as absent if it cannot be decoded or its class has
-     * other fields now. The default, {@code fail}, throws {@link CacheException} if it cannot be
+     * Setting: {@code miss} treats an entry as absent if it cannot be decoded or the fields of its
+     * class have changed. The default, {@code fail}, throws {@link CacheException} if it cannot be
      * decoded.
      */
     public static final String UNREADABLE = "logkv.unreadable";
 
     /**
-     * Setting: any text. A cache that is created with another version than last time is emptied.
+     * Setting: any text. A cache is emptied when it is created with a different version than last
+     * time.
      */
     public static final String VERSION = "logkv.version";
 
@@ -79,10 +82,10 @@ public final class LogKVCachingProvider implements CachingProvider {
 
     private static final URI DEFAULT_URI = URI.create(StoreAddress.MEMORY);
 
-    /** What identifies a manager. */
+    /** The identity of a manager. */
     private record Scope(URI uri, ClassLoader classLoader) {
 
-        /** A path as URI has a slash at its end only once the directory is there. */
+        /** Strips a trailing slash, which {@code Path.toUri} adds only if the directory exists. */
         static Scope of(URI uri, ClassLoader classLoader) {
             String text =
                     StoreAddress.name(uri).toString().replaceFirst("^([^#]*[^#:/])/(#|$)", "$1$2");
@@ -96,11 +99,15 @@ public final class LogKVCachingProvider implements CachingProvider {
     private final Map<Scope, LogKVCacheManager> managers = new HashMap<>();
 
     /**
-     * The URIs with their queries, by what {@link CacheManager#getURI} returns. Guarded by this.
+     * Maps each result of {@link CacheManager#getURI} to the original URI with its query. Guarded
+     * by this.
      */
     private final Map<URI, URI> addresses = new HashMap<>();
 
-    /** Makes a provider. Programs rather ask {@link javax.cache.Caching#getCachingProvider()}. */
+    /**
+     * Creates a provider. Applications normally call {@link
+     * javax.cache.Caching#getCachingProvider()} instead.
+     */
     public LogKVCachingProvider() {
         this(InstantSource.system());
     }
@@ -179,7 +186,7 @@ public final class LogKVCachingProvider implements CachingProvider {
         closeAll(scope(uri, classLoader)::equals);
     }
 
-    /** Closes without the lock, because a manager that closes calls {@link #forget}. */
+    /** Closes managers outside the lock, because a closing manager calls {@link #forget}. */
     private void closeAll(Predicate<Scope> isMeant) {
         List<LogKVCacheManager> closing;
         synchronized (this) {
@@ -192,12 +199,12 @@ public final class LogKVCachingProvider implements CachingProvider {
         closing.forEach(LogKVCacheManager::close);
     }
 
-    /** Lets go of a manager that was closed. */
+    /** Deregisters a closed manager. */
     synchronized void forget(LogKVCacheManager manager) {
         managers.values().removeIf(known -> known == manager);
     }
 
-    /** Store by reference is not supported: what is in a store is bytes. */
+    /** Returns false. The only optional feature is store-by-reference, and LogKV stores bytes. */
     @Override
     public boolean isSupported(OptionalFeature optionalFeature) {
         return false;

@@ -8,7 +8,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration with codecs, which take the place of Java serialization.
+ * A cache configuration with key and value codecs, which replace Java serialization.
  *
  * <pre>{@code
  * manager.createCache(
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *                 .setTypes(String.class, Long.class));
  * }</pre>
  *
- * <p>The bucket of such a cache has just the bytes of the codecs, so any program can read it.
+ * <p>The cache's bucket then contains just the encoded keys and values, so other programs can read
+ * it.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -30,7 +31,9 @@ public final class LogKVConfiguration<K, V> extends MutableConfiguration<K, V> {
     private final transient Codec<V> valueCodec;
 
     /**
-     * @param keyCodec gives equal keys equal bytes
+     * Creates a default configuration with these codecs.
+     *
+     * @param keyCodec must encode equal keys to equal bytes
      * @param valueCodec any codec
      */
     public LogKVConfiguration(Codec<K> keyCodec, Codec<V> valueCodec) {
@@ -46,12 +49,12 @@ public final class LogKVConfiguration<K, V> extends MutableConfiguration<K, V> {
         this.valueCodec = valueCodec;
     }
 
-    /** Returns the codec of the keys. */
+    /** Returns the key codec. */
     public Codec<K> keyCodec() {
         return keyCodec;
     }
 
-    /** Returns the codec of the values. */
+    /** Returns the value codec. */
     public Codec<V> valueCodec() {
         return valueCodec;
     }

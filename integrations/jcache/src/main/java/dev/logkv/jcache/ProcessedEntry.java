@@ -6,8 +6,8 @@ import javax.cache.processor.MutableEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry that an entry processor gets. It collects what the processor does, so that only the net
- * effect is applied, or nothing if the processor fails.
+ * The entry passed to an {@link EntryProcessor}. It buffers the processor's changes, so that only
+ * the net effect is applied, and nothing if the processor fails.
  */
 final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
 
@@ -23,7 +23,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
     /** Whether the first get found the entry in the cache. */
     private boolean isAccessed;
 
-    /** What the first get has loaded, encoded before the processor could change it. */
+    /** The value that the first get loaded, encoded before the processor could modify it. */
     private byte @Nullable [] loaded;
 
     private boolean isSet;
@@ -98,7 +98,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
         isSet = true;
     }
 
-    /** An entry that only this processor has created is not removed from the writer. */
+    /** Removes the entry. If this processor created it, the writer is not called. */
     @Override
     public void remove() {
         isRemoved |= !isSet || loaded != null || slot.isPresent();

@@ -21,12 +21,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec of everything that is {@link java.io.Serializable}.
+ * The default codec, which uses Java serialization.
  *
- * @param classLoader finds the classes
- * @param filter says which classes may be deserialized, besides that of the JVM; null for no other
- * @param isForKeys whether equal parts are written as one object
- * @param onChangedClass is told why a decoded object may lack fields; may throw to refuse it
+ * @param classLoader resolves the classes
+ * @param filter restricts deserialization in addition to the JVM-wide filter; null for none
+ * @param isForKeys whether equal objects within a value are written as one shared object
+ * @param onChangedClass receives a message if a decoded object may lack fields; may throw to reject
+ *     the object
  */
 record Serialization(
         ClassLoader classLoader,
@@ -110,8 +111,8 @@ record Serialization(
     }
 
     /**
-     * Writes parts that are equal as if they were one object. Otherwise the bytes would tell
-     * whether they are: an object that comes again is written as a reference.
+     * Writes equal objects as one shared object. Serialization writes a repeated object as a back
+     * reference, so the bytes would otherwise depend on object identity.
      */
     private static final class KeyOutput extends ObjectOutputStream {
 
@@ -135,7 +136,7 @@ record Serialization(
 
         /**
          * @param classes receives the classes in the stream
-         * @param rejected receives what a filter has rejected, which its exception does not say
+         * @param rejected receives the reason for a filter's rejection, which the exception omits
          */
         Input(byte[] bytes, Map<Class<?>, ObjectStreamClass> classes, List<String> rejected)
                 throws IOException {
@@ -171,11 +172,14 @@ record Serialization(
             return type;
         }
 
-        /** The caller's classes can be out of sight of the module, as in a container. */
+        /**
+         * Falls back to other class loaders. In a container, the caller's classes may be invisible
+         * to this module.
+         */
         private Class<?> resolveElsewhere(ObjectStreamClass description)
                 throws IOException, ClassNotFoundException {
             try {
-                return super.resolveClass(description); // knows the names of primitive types
+                return super.resolveClass(description); // resolves primitive types
             } catch (ClassNotFoundException e) {
                 ClassLoader callers = Thread.currentThread().getContextClassLoader();
                 return Class.forName(description.getName(), false, callers);

@@ -74,7 +74,10 @@ final class SettingValues {
         };
     }
 
-    /** Refuses a placeholder that no build has replaced: it would be the same in every release. */
+    /**
+     * Parses a version. Rejects an unexpanded placeholder, which would be the same in every
+     * release.
+     */
     static String version(String text) {
         if (text.isEmpty() || text.matches(".*\\$\\{.*|@.*@")) {
             throw new IllegalArgumentException(

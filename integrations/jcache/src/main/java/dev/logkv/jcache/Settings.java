@@ -30,8 +30,8 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a cache manager: those of its URI, and its properties where the URI has none.
- * Every value is checked when the manager is created.
+ * The settings of a cache manager, from its URI and its properties. The URI takes precedence. Every
+ * value is validated when the manager is created.
  */
 final class Settings {
 
@@ -44,13 +44,17 @@ final class Settings {
     private static final List<String> OF_CACHE =
             List.of(SERIAL_FILTER, MAX_BYTES, EXPIRY, UNREADABLE, VERSION, START_EMPTY, STATISTICS);
 
-    /** A bounded store's segments and tables are this fraction of the bound. */
+    /**
+     * In a bounded store, segment and table sizes are at most the largest bound divided by this.
+     */
     private static final int FILES_PER_BOUND = 8;
 
     private final Map<String, String> values = new TreeMap<>();
     private final Options storeOptions;
 
-    /** The version of caches that start empty: no other manager has it. */
+    /**
+     * The version of caches that start empty. It is random, so it never matches another manager's.
+     */
     private final String uniqueVersion = UUID.randomUUID().toString();
 
     /**
@@ -79,11 +83,13 @@ final class Settings {
             }
         }
         values.putAll(ofUri);
-        storeOptions =
-                parseStoreOptions(); // reads the bounds, and with them all settings of caches
+        storeOptions = parseStoreOptions(); // also validates all per-cache settings
     }
 
-    /** A manager's properties may be meant for others, and releases only warned of typos. */
+    /**
+     * Adds the manager's properties. An unknown name is not an error, because it may be meant for
+     * another library, and released versions only warned of typos.
+     */
     private void add(Properties properties) {
         Set<String> names = new TreeSet<>(properties.stringPropertyNames());
         properties.keySet().forEach(name -> names.add(name.toString()));

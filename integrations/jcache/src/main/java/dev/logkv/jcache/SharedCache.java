@@ -4,8 +4,8 @@ import java.util.function.BooleanSupplier;
 import javax.cache.CacheException;
 
 /**
- * The open caches of one name, which managers of the same directory share, and what they must agree
- * on. Thread-safe.
+ * The state shared by all open caches with the same name and directory, across managers: their
+ * content and size bound. Thread-safe.
  */
 final class SharedCache {
 
@@ -13,7 +13,7 @@ final class SharedCache {
 
     private int openCaches;
 
-    /** The bound that the first cache has set; 0 before that. */
+    /** The size bound set by the first cache; 0 before that. */
     private long maxBytes;
 
     SharedCache(Content content) {
@@ -25,11 +25,12 @@ final class SharedCache {
     }
 
     /**
-     * Prepares the entries of earlier runs for a new cache: deletes them if its version has
-     * changed, migrates them if their layout has, and evicts what exceeds its bound.
+     * Prepares the stored entries for a newly created cache: deletes them if the version has
+     * changed, migrates them if the layout has, and evicts down to the size bound.
      *
-     * @param migration returns whether it is complete
-     * @throws CacheException if an open cache has another version, and would go on writing
+     * @param migration runs the migration and returns whether it is complete
+     * @throws CacheException if an open cache has a different version, since it would continue to
+     *     write
      */
     synchronized void enter(Settings.OfCache settings, BooleanSupplier migration) {
         String cache = content.bucket().name();

@@ -13,8 +13,9 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store and the caches in it. All managers of this process that name the same directory share it,
- * whatever their class loaders are. It is open while one of them is.
+ * A reference-counted store and its caches. All managers in this process that name the same
+ * directory share one, regardless of their class loaders. It closes with the last of them.
+ * Thread-safe.
  */
 final class SharedStore {
 
@@ -25,7 +26,7 @@ final class SharedStore {
     private final @Nullable Path directory;
     private final Map<String, SharedCache> contents = new ConcurrentHashMap<>();
 
-    /** How many managers use this. Guarded by the class. */
+    /** The number of managers that use this store. Guarded by the class. */
     private int users = 1;
 
     private SharedStore(LogKV store, @Nullable Path directory) {
@@ -34,10 +35,10 @@ final class SharedStore {
     }
 
     /**
-     * Returns the store in a directory, and opens it for the first one who asks.
+     * Returns the store in a directory, opening it on first use.
      *
-     * @param directory null for a store in memory, which is shared with nobody
-     * @param options matter only when it is opened
+     * @param directory null for an in-memory store, which is never shared
+     * @param options ignored if the store is already open
      */
     static SharedStore acquire(@Nullable Path directory, Options options) {
         try {
@@ -63,7 +64,7 @@ final class SharedStore {
         return opened;
     }
 
-    /** Closes the store if nobody else uses it. */
+    /** Releases a reference, and closes the store if it was the last. */
     void release() {
         synchronized (SharedStore.class) {
             users--;
@@ -73,7 +74,7 @@ final class SharedStore {
             if (directory != null) {
                 OPEN.remove(directory);
             }
-            // With the lock: who opens the directory next has to find it closed.
+            // Under the lock, so that the next acquire finds the directory closed.
             store.close();
         }
     }
@@ -82,17 +83,17 @@ final class SharedStore {
         return store;
     }
 
-    /** Whether entries are gone when their cache is closed. */
+    /** Whether the store is in memory, where closing a cache discards its entries. */
     boolean isInMemory() {
         return directory == null;
     }
 
-    /** Returns what a cache contains. All caches of that name have the same. */
+    /** Returns the state shared by all caches of this name. */
     SharedCache cache(String cache) {
         return contents.computeIfAbsent(cache, name -> new SharedCache(new Content(store, name)));
     }
 
-    /** Deletes a cache and everything in it. Caches that still use it throw exceptions. */
+    /** Deletes a cache and its entries. Open caches that still use it then throw exceptions. */
     void drop(String cache) {
         contents.remove(cache);
         Content.drop(store, cache);

@@ -11,20 +11,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a bucket within a number of bytes, by the CLOCK algorithm with counters (GCLOCK). A hand
- * moves through the keys in their order, takes one use from each entry, and evicts those that have
- * none left. So the bucket itself is the eviction order: reads write nothing, and the heap holds
- * only {@link UseCounts}.
+ * Bounds the size of a bucket by CLOCK eviction with use counts (GCLOCK). The clock hand sweeps the
+ * keys in order, decrements each entry's count, and evicts entries whose count is zero. The
+ * bucket's key order is the eviction order, so reads write nothing and the heap holds only {@link
+ * UseCounts}.
  *
- * <p>Eviction starts below the bound, and there each write moves the hand by one short step. So no
- * single write pays for a whole pass over recently used entries.
+ * <p>Eviction starts below the bound, and from there each write advances the hand by one short
+ * step. So no single write pays for a whole pass over recently used entries.
  *
  * <p>Every write to the bucket goes through {@link #change} or {@link #clear}, which hold this
- * object's monitor. Eviction takes no key lock: an entry may vanish at any time, as by expiry.
+ * object's monitor. Eviction takes no key lock: an entry may vanish at any time, as it does on
+ * expiry.
  */
 final class SizeBound {
 
-    /** What a table stores for an entry besides its key and value, rounded up. */
+    /** A table's overhead per entry, rounded up. */
     private static final long ENTRY_OVERHEAD_BYTES = 32;
 
     private static final int STEP_ENTRIES = 256;
@@ -36,14 +37,14 @@ final class SizeBound {
 
     private Usage usage = new Usage();
 
-    /** The bytes and entries ever counted. Their ratio estimates the size of an entry. */
+    /** Cumulative totals, whose ratio estimates the size of an entry. */
     private long addedBytes;
 
     private long addedEntries;
 
     private long passes;
 
-    /** What the hand has yet to visit in this pass; null between passes. */
+    /** The range that the hand has yet to visit in this pass; null between passes. */
     private @Nullable Range ahead;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -60,10 +61,10 @@ final class SizeBound {
     }
 
     /**
-     * Measures the bucket with one scan, and evicts what exceeds the bound.
+     * Measures the bucket with one scan, and evicts down to the bound.
      *
-     * @param onExpiryDropped gets the id and expiry of each entry that was removed, or rewritten
-     *     with another expiry
+     * @param onExpiryDropped receives the id and expiry time of each entry that was removed, or
+     *     rewritten with a different expiry time
      */
     SizeBound(Bucket bucket, long maxBytes, BiConsumer<byte[], Instant> onExpiryDropped) {
         this.bucket = bucket;
@@ -97,7 +98,7 @@ final class SizeBound {
         }
         add(after);
         if (after.bytes() > targetBytes()) {
-            evict(after); // rather than everything else
+            evict(after); // instead of evicting all other entries
             return 1;
         }
         uses.recordWrite(id);
@@ -122,7 +123,7 @@ final class SizeBound {
         return evicted;
     }
 
-    /** A step evicts down to here, so that one cursor serves many writes. */
+    /** The low-water mark. A step evicts down to it, so that one cursor serves many writes. */
     private long targetBytes() {
         return maxBytes - maxBytes / 16 - maxBytes / 64;
     }
@@ -146,13 +147,17 @@ final class SizeBound {
         return victims.size();
     }
 
-    /** A pass ends at the present last key, or ascending keys would keep it from ever ending. */
+    /**
+     * Starts a pass. It ends at the current last key; with ascending inserts it would otherwise
+     * never end.
+     */
     private Range startPass() {
         passes++;
         uses.startPass(estimateEntries());
         Entry last = bucket.last();
         if (last == null) {
-            usage = new Usage(); // what is still counted has expired, or was deleted past the cache
+            usage = new Usage(); // the counted entries have expired, or were deleted directly in
+            // the bucket
             return Range.all();
         }
         return Range.to(Range.all().after(last.key()).from());
@@ -181,7 +186,7 @@ final class SizeBound {
         return bytes() / (addedBytes / addedEntries);
     }
 
-    /** By the system clock, which is the store's. */
+    /** Returns the unexpired bytes by the system clock, which the store also uses. */
     private long bytes() {
         return usage.bytes(System.currentTimeMillis());
     }

@@ -7,7 +7,10 @@ import javax.cache.event.EventType;
 import javax.cache.expiry.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A key that the calling thread has locked, with its entry. Not thread-safe. */
+/**
+ * A locked key and its entry. All changes to one entry go through this class, which applies the
+ * expiry policy and notifies the listeners. Not thread-safe.
+ */
 final class Slot<K, V> implements AutoCloseable {
 
     private final Entries<K, V> entries;
@@ -19,13 +22,16 @@ final class Slot<K, V> implements AutoCloseable {
     private boolean isLookedUp;
     private @Nullable Stored stored;
 
-    /** Whether the id holds an entry that counts as absent: unreadable, or of another key. */
+    /**
+     * Whether the id has an entry that counts as absent, because it is unreadable or belongs to
+     * another key.
+     */
     private boolean isOccupied;
 
-    /** The time to live that an access has given to the entry before an update. */
+    /** The time to live set by an access that precedes an update. */
     private @Nullable Duration accessed;
 
-    /** What a synchronous listener has thrown. */
+    /** The first failure of a synchronous listener, thrown on close. */
     private @Nullable CacheEntryListenerException failure;
 
     Slot(Entries<K, V> entries, K key, StoredKey encoded) {
@@ -40,7 +46,10 @@ final class Slot<K, V> implements AutoCloseable {
         return key;
     }
 
-    /** Looks once. An expired entry that was kept for a listener is removed now. */
+    /**
+     * Looks up the entry on first use. An expired entry that was kept for a listener is removed
+     * here.
+     */
     private @Nullable Stored stored() {
         if (!isLookedUp) {
             Stored found = content.find(encoded.id());
@@ -84,7 +93,7 @@ final class Slot<K, V> implements AutoCloseable {
     /**
      * Stores an {@linkplain #encode encoded} value.
      *
-     * @return false if it has expired at once, so that the key is absent
+     * @return false if the value expired immediately, so that the key is absent
      */
     boolean put(byte[] value) {
         Expiry expiry = entries.expiry();
@@ -156,7 +165,7 @@ final class Slot<K, V> implements AutoCloseable {
         isOccupied = false;
     }
 
-    /** Tells the expiry policy that the entry was read. */
+    /** Applies the expiry policy after a read. */
     void access() {
         Duration duration = entries.expiry().ofAccessed();
         if (duration != null) {
@@ -164,7 +173,10 @@ final class Slot<K, V> implements AutoCloseable {
         }
     }
 
-    /** Like {@link #access}, if a put or a removal follows: the entry is written only once. */
+    /**
+     * Like {@link #access}, but for a read that a put or removal follows, so that the entry is
+     * written only once.
+     */
     void accessBeforeChange() {
         accessed = entries.expiry().ofAccessed();
     }
@@ -205,12 +217,15 @@ final class Slot<K, V> implements AutoCloseable {
         }
     }
 
-    /** Events outlive the call, after which the caller may change its objects. */
+    /**
+     * Copies the key, because events outlive the call and the caller may then modify its key
+     * object.
+     */
     private K keyCopy() {
         try {
             return entries.keys().decode(encoded);
         } catch (CheckedCodec.Unreadable _) {
-            return key; // a filter need not admit the classes of keys
+            return key; // the serialization filter may reject key classes
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import javax.cache.event.CacheEntryListenerException;
 
-/** Several keys that the calling thread has locked. */
+/** The {@link Slot}s of several keys, locked together for a bulk operation. Not thread-safe. */
 final class Slots<K, V> implements AutoCloseable {
 
     /** A key that is yet to be locked. */
@@ -15,7 +15,7 @@ final class Slots<K, V> implements AutoCloseable {
 
     private final List<Slot<K, V>> slots = new ArrayList<>();
 
-    /** Locks in the order of the ids, so that two threads that do so cannot deadlock. */
+    /** Locks the keys in id order, so that two bulk operations cannot deadlock. */
     Slots(Entries<K, V> entries, Collection<Target<K>> targets) {
         targets.stream()
                 .sorted(

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import javax.cache.management.CacheStatisticsMXBean;
 
-/** Counts what happens to a cache, while that is switched on. */
+/** A cache's JCache statistics, which are collected only while enabled. Thread-safe. */
 final class Statistics implements CacheStatisticsMXBean {
 
     private final LongAdder hits = new LongAdder();
@@ -22,7 +22,7 @@ final class Statistics implements CacheStatisticsMXBean {
         this.isEnabled = isEnabled;
     }
 
-    /** Returns when an operation begins, or 0 if nobody wants to know. */
+    /** Returns the start time of an operation in nanoseconds, or 0 if statistics are disabled. */
     long start() {
         return isEnabled ? System.nanoTime() : 0;
     }

@@ -30,10 +30,13 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
     /** The URI of a store in memory. */
     static final String MEMORY = "logkv:memory";
 
-    /** The name under which all of this module logs. */
+    /** The name of this module's logger. */
     static final String LOGGER = "dev.logkv.jcache";
 
-    /** The directory of the store. Only a settings file needs this: other URIs name it. */
+    /**
+     * The setting for the store's directory. Only a settings file uses it; other URIs are the
+     * directory.
+     */
     private static final String DIRECTORY = "logkv.directory";
 
     private static final Pattern MEMORY_URI = Pattern.compile(MEMORY + "(/.*)?");

@@ -8,19 +8,19 @@ import java.util.Arrays;
 import javax.cache.CacheException;
 
 /**
- * A cache key as bytes. A <em>direct</em> key is the bucket's key. A <em>hashed</em> key is stored
- * in front of the value, under a digest. See docs/format/jcache.md.
+ * An encoded cache key. A <em>direct</em> key is used as the bucket key. For a <em>hashed</em> key,
+ * the bucket key is a digest and the key's bytes precede the value. See docs/format/jcache.md.
  *
  * @param id the key in the bucket
- * @param bytes what the key's codec wrote
+ * @param bytes the output of the key codec
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record StoredKey(byte[] id, byte[] bytes) {
 
-    /** The expiry index adds a time to the id. */
+    /** Leaves room for the time that the expiry index prepends to the id. */
     private static final int DIRECT_BYTES_MAX = LogKV.KEY_BYTES_MAX - Long.BYTES;
 
-    /** The start of a hashed key's id. On disk: never change. */
+    /** The prefix of a hashed key's id. On disk: never change. */
     private static final byte[] MARK = {(byte) 0xff, 'j', 'c', 'a', 'c', 'h', 'e', 2};
 
     private static final int DIGEST_BYTES = 24;
@@ -56,7 +56,9 @@ record StoredKey(byte[] id, byte[] bytes) {
                 && Arrays.equals(id, 0, MARK.length, MARK, 0, MARK.length);
     }
 
-    /** Returns what the bucket stores for a value of this key. */
+    /**
+     * Returns the bucket value for a cache value: for a hashed key, the key's bytes are prepended.
+     */
     byte[] wrap(byte[] value) {
         return isHashed(id)
                 ? ByteBuffer.allocate(Integer.BYTES + bytes.length + value.length)

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How many bytes a cache's unexpired entries take. The store expires entries without notice, so the
- * bytes are kept in a histogram by expiry time. An entry counts until the end of its interval. Not
+ * Tracks the total size of a cache's unexpired entries. The store expires entries silently, so the
+ * sizes are kept in a histogram by expiry time. An entry counts until the end of its interval. Not
  * thread-safe.
  */
 final class Usage {

@@ -4,9 +4,10 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * For each key, how many more passes of the eviction hand it survives. The counters are in tables
- * indexed by hash, one for the present pass and one for the next. Each pass hashes differently, so
- * an unused key profits only briefly from sharing a counter with a hot one.
+ * The approximate use counts for {@link SizeBound}: how many more passes of the clock hand each key
+ * survives. The counters are in two arrays indexed by key hash, one for the current pass and one
+ * for the next. Each pass hashes differently, so an unused key profits only briefly from sharing a
+ * counter with a hot one.
  *
  * <p>Readers update the counters without synchronization: a lost update only changes which entry is
  * evicted. The other methods are called by one thread at a time.
@@ -42,7 +43,7 @@ final class UseCounts {
             }
         }
 
-        /** Every key keeps its count. */
+        /** Returns a table of twice the size in which every key keeps its count. */
         Table doubled() {
             byte[] doubled = Arrays.copyOf(counts, 2 * counts.length);
             System.arraycopy(counts, 0, doubled, counts.length, counts.length);
@@ -59,13 +60,13 @@ final class UseCounts {
         record(hash, Math.min(COUNT_MAX, next.get(hash) + 1));
     }
 
-    /** In both tables, since the hand may or may not have passed the key. */
+    /** Updates both tables, since the hand may or may not have passed the key. */
     private void record(long hash, int count) {
         present.raise(hash, count);
         next.raise(hash, count);
     }
 
-    /** Returns whether a key survives the present pass, and carries the rest of its count over. */
+    /** Returns whether a key survives the current pass, and carries the rest of its count over. */
     boolean visit(byte[] id) {
         long hash = hash(id);
         int count = present.get(hash);

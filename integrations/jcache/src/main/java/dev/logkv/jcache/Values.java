@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes the values of a cache, and decides what an unreadable entry means. */
+/** Encodes and decodes a cache's values, and applies the {@code logkv.unreadable} setting. */
 final class Values<V> {
 
     private static final String MISS = LogKVCachingProvider.UNREADABLE + "=miss";
@@ -33,12 +33,14 @@ final class Values<V> {
         return codec.encode(value, () -> "store the value of " + key);
     }
 
-    /** Returns null if the value is unreadable and that is a miss. */
+    /** Decodes a value. Returns null if it is unreadable and such entries count as misses. */
     @Nullable V decode(Object key, byte[] bytes) {
         return orMiss(() -> codec.decode(bytes, () -> "read the value of " + key));
     }
 
-    /** Decodes a part of an entry. Returns null if it is unreadable and that is a miss. */
+    /**
+     * Decodes a key or value. Returns null if it is unreadable and such entries count as misses.
+     */
     <T> @Nullable T orMiss(Supplier<T> decoding) {
         try {
             return decoding.get();

@@ -1,7 +1,8 @@
 /**
- * Caches of JCache (JSR 107), on LogKV. {@link dev.logkv.jcache.LogKVCachingProvider} is found by
- * {@link javax.cache.Caching}; {@link dev.logkv.jcache.LogKVConfiguration} gives a cache its
- * codecs.
+ * A JCache (JSR 107) provider with persistent caches, backed by LogKV. {@link javax.cache.Caching}
+ * discovers {@link dev.logkv.jcache.LogKVCachingProvider} as a service. {@link
+ * dev.logkv.jcache.LogKVConfiguration} replaces Java serialization with codecs. Managers and caches
+ * are thread-safe.
  */
 @NullMarked
 package dev.logkv.jcache;

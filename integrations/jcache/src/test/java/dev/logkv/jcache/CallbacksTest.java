@@ -36,7 +36,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Rules of the specification for processors, writers, loaders and listeners that its TCK omits. */
+/**
+ * Tests the specification's rules for processors, writers, loaders and listeners that its TCK
+ * omits.
+ */
 @Timeout(60)
 class CallbacksTest {
 

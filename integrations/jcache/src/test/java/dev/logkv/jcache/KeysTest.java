@@ -153,8 +153,8 @@ class KeysTest {
     }
 
     /**
-     * @param content decides what the key is equal to
-     * @param form decides its classes, the order of its sets, and which parts are one object
+     * @param content determines the key's logical value
+     * @param form determines its classes, the order of its sets, and which objects are shared
      */
     private static Object key(Random content, Random form, int depth) {
         int kind = content.nextInt(depth == 0 ? 5 : 9);

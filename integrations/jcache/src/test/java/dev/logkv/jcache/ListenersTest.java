@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What listeners hear that the conformance tests do not ask for. */
+/** Listener events that the TCK does not cover. */
 class ListenersTest {
 
     private static final java.time.Duration MINUTE = java.time.Duration.ofMinutes(1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Caches with more than a handful of entries, and of threads. */
+/** Caches with several pages of entries, and with concurrent entry processors. */
 class ManyEntriesTest {
 
     private final LogKVCachingProvider provider = new LogKVCachingProvider();

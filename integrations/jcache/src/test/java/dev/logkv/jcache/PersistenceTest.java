@@ -27,7 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where caches are, and how long. */
+/**
+ * Where caches are stored, what survives a restart, and how invalid URIs and corrupt files are
+ * reported.
+ */
 class PersistenceTest {
 
     private static final MutableConfiguration<String, Long> PRICES =
@@ -186,7 +189,7 @@ class PersistenceTest {
                 .hasMessageContaining("is damaged at offset");
     }
 
-    /** Changes a text in all files of the store. */
+    /** Corrupts a string wherever it occurs in the store's files. */
     private void damage(String text) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {

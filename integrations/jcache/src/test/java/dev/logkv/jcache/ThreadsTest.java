@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What one thread does while another one is in the middle of something. */
+/** Cache operations that run concurrently with an operation in progress on another thread. */
 class ThreadsTest {
 
     private final LogKVCachingProvider provider = new LogKVCachingProvider();
@@ -58,7 +58,7 @@ class ThreadsTest {
         assertThat(names).isEmpty();
     }
 
-    /** Has what was true when it was asked, and then somebody removes the key. */
+    /** A loader whose result is stale, because another thread removes the key while it loads. */
     private final class SlowLoader implements CacheLoader<String, String> {
 
         private @Nullable Thread remover;
@@ -96,7 +96,6 @@ class ThreadsTest {
         loader.join();
 
         assertThat(names.containsKey("btc")).isFalse();
-        assertThat(names.containsKey("ltc"))
-                .isTrue(); // it was not asked for, and is kept all the same
+        assertThat(names.containsKey("ltc")).isTrue(); // not requested, but stored anyway
     }
 }

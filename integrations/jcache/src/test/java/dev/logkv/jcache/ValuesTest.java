@@ -19,7 +19,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How keys and values become bytes, and what happens to bytes that are none of ours. */
+/** Serialization of keys and values, and the handling of entries that cannot be decoded. */
 class ValuesTest {
 
     private static final KeyCodec<String> NAMES = KeyCodec.ofString();
@@ -38,7 +38,7 @@ class ValuesTest {
                 .createCache("orders", new LogKVConfiguration<>(NAMES, values));
     }
 
-    /** A cache of serialized orders, whose keys can be written without it. */
+    /** A cache that serializes only its values; its keys have a codec. */
     private Cache<String, Object> serialized() {
         return cache(
                 new Serialization(
@@ -176,7 +176,10 @@ class ValuesTest {
 
     @Test
     void typesOfTheConfiguration_areEnforced() {
-        @SuppressWarnings({"unchecked", "rawtypes"}) // what a careless caller does
+        @SuppressWarnings({
+            "unchecked",
+            "rawtypes"
+        }) // an unchecked cast, as a careless caller would make
         Cache<Object, Object> cache =
                 (Cache)
                         provider.getCacheManager()

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
 
-/** Takes what the module logs, until it is closed. */
+/** Captures and suppresses the module's log messages until it is closed. */
 final class Warnings implements AutoCloseable {
 
     private final Logger logger = Logger.getLogger(StoreAddress.LOGGER);

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What a store says of itself, asked for once a second at most: a registry reads one meter after
- * the other. Keeps the last answer of a store that is closed.
+ * Caches a store's statistics and latencies for one second, because a registry reads its meters one
+ * at a time. Retains the last values after the store is closed. Thread-safe.
  */
 final class Figures {
 
@@ -51,13 +51,13 @@ final class Figures {
         return window.end();
     }
 
-    /** Returns a present figure, or {@code NaN} if the store is closed or cannot tell. */
+    /** Returns a gauge value, or {@code NaN} if the store is closed or cannot report its stats. */
     synchronized double present(ToDoubleFunction<Stats> figure) {
         ask();
         return isClosed || isFailing ? Double.NaN : figure.applyAsDouble(stats);
     }
 
-    /** Returns 1, or 0 if the store has failed, or {@code NaN} if it is closed. */
+    /** Returns 1 if the store is writable, 0 if it has failed, or {@code NaN} if it is closed. */
     synchronized double writable() {
         ask();
         if (isClosed) {
@@ -67,8 +67,8 @@ final class Figures {
     }
 
     /**
-     * Returns in which time so many percent of the operations of the last minute or two were done,
-     * in nanoseconds, or {@code NaN} if there were none, or the store is closed.
+     * Returns a latency percentile over the last one to two minutes, in nanoseconds, or {@code NaN}
+     * if there were no operations or the store is closed.
      */
     synchronized double recent(Function<Latencies, Latency> operation, double percent) {
         ask();

@@ -30,18 +30,18 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of an open store as meters.
+ * A Micrometer binder that publishes the metrics of an open store.
  *
  * <pre>{@code
  * LogKV db = LogKV.open(Path.of("data"));
  * new LogKVMetrics(db, "data").bindTo(registry);
  * }</pre>
  *
- * <p>{@link Latencies} and {@link Stats} say what the figures mean. They are asked for once a
- * second at most, when the registry is read; the latencies are also sampled every 30 seconds in the
- * common pool. Once the store is closed, counters stay as they are and gauges are {@code NaN},
- * until a store is bound whose meters have the same ids and replace them. {@link #close} removes
- * the meters of this instance.
+ * <p>{@link Latencies} and {@link Stats} define the metrics. They are polled when the registry is
+ * read, at most once a second; latencies are also sampled every 30 seconds in the common pool.
+ * After the store is closed, counters keep their values and gauges are {@code NaN}, until a newly
+ * bound store with the same meter ids replaces them. {@link #close} removes the meters of this
+ * instance.
  */
 public final class LogKVMetrics implements MeterBinder, AutoCloseable {
 
@@ -53,7 +53,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                     "step", Latencies::step,
                     "commit", Latencies::commit);
 
-    /** Values of the tag {@code phi}, as Micrometer has it: percentiles from 0 to 1. */
+    /** The values of the {@code phi} tag: quantiles from 0 to 1, by Micrometer's convention. */
     private static final List<Double> PERCENTILES = List.of(0.5, 0.99, 0.999);
 
     private final LogKV store;
@@ -61,15 +61,15 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
     private final ConcurrentLinkedQueue<Registration> registrations = new ConcurrentLinkedQueue<>();
 
     /**
-     * Prepares the meters of a store.
+     * Creates a binder for a store.
      *
-     * @param name value of the tag {@code store}, which tells the stores of a program apart
+     * @param name the value of the {@code store} tag, which distinguishes the stores of a process
      */
     public LogKVMetrics(LogKV store, String name) {
         this(store, name, Tags.empty());
     }
 
-    /** Does the same, with more tags for each meter. */
+    /** Creates a binder that adds further tags to every meter. */
     public LogKVMetrics(LogKV store, String name, Iterable<Tag> tags) {
         this.store = store;
         this.tags = Tags.of(tags).and("store", name);
@@ -104,8 +104,9 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Registers the meters with one registry. That holds the state of a meter weakly and its
-     * functions strongly, so every function captures this: a filter may deny all other meters.
+     * Registers the meters with one registry. A registry references a meter's state weakly and its
+     * functions strongly. Every function therefore captures this object, since a filter may deny
+     * all other meters.
      */
     private final class Binding {
 
@@ -116,7 +117,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
         @SuppressWarnings({
             "UnusedVariable",
             "FieldCanBeLocal"
-        }) // reachable as long as the meters are
+        }) // keeps it reachable as long as the meters are
         private final Registration owner;
 
         Binding(MeterRegistry registry, Figures figures, Registration owner) {

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Samples of a store's cumulative latencies, from which those of the last two minutes follow. A
- * timer takes them too, so the window does not depend on how often a registry is read. Thread-safe.
+ * A two-minute sliding window over a store's latencies, computed from samples of its cumulative
+ * histograms. A timer also takes samples, so the window does not depend on how often the registry
+ * is read. Thread-safe.
  */
 final class RecentLatencies {
 
@@ -26,7 +27,10 @@ final class RecentLatencies {
 
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** Bounds the number of samples that frequent reads leave. */
+    /**
+     * The minimum interval between retained samples, which bounds their number under frequent
+     * reads.
+     */
     private static final long SPACING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private record Sample(long nanos, Latencies latencies) {}
@@ -56,11 +60,12 @@ final class RecentLatencies {
                     RecentLatencies recent = held.get();
                     try {
                         if (recent != null) {
-                            recent.sample(0); // always kept, so no gap exceeds the timer's
+                            recent.sample(
+                                    0); // always retained, so no gap exceeds the timer interval
                             schedule(held, timer);
                         }
                     } catch (IllegalStateException closed) {
-                        // A closed store has no more operations.
+                        // The store is closed: stop sampling.
                     }
                 });
     }
@@ -81,7 +86,7 @@ final class RecentLatencies {
         return sample(SPACING_NANOS);
     }
 
-    /** Keeps the sample if the last one is at least this old. */
+    /** Takes a sample, and retains it if the previous one is at least {@code spacingNanos} old. */
     private synchronized Window sample(long spacingNanos) {
         long now = clock.monotonicTime();
         Latencies latencies = store.latencies();

@@ -19,9 +19,9 @@ import java.util.function.Function;
 /**
  * The meters that one store owns in one registry. Thread-safe.
  *
- * <p>A registry answers a known id with the meter that it has, and removes meters by id. So the
- * meters of an earlier store with the same tags are removed first, and ownership is decided by
- * identity, which also holds when filters rename, merge or deny meters. A filter can also give
+ * <p>A registry returns the existing meter for a known id, and removes meters by id. So the meters
+ * of an earlier store with the same tags are removed first, and ownership is tracked by object
+ * identity, which also works when filters rename, merge or deny meters. A filter can also give
  * stores with different tags the same ids; then only the meters of closed stores are replaced.
  */
 final class Registration {

@@ -1,4 +1,4 @@
-/** The figures of a store as meters of Micrometer: {@link dev.logkv.micrometer.LogKVMetrics}. */
+/** Publishes a store's metrics to Micrometer; see {@link dev.logkv.micrometer.LogKVMetrics}. */
 @NullMarked
 package dev.logkv.micrometer;
 

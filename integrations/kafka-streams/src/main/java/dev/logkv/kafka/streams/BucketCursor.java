@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits a range of a bucket in key order, with {@link LongKeys} decoded. Not thread-safe.
+ * A cursor over a range of a bucket that decodes {@link LongKeys} and returns all keys in order.
+ * Not thread-safe.
  *
  * <p>Long keys with the same head are adjacent in the bucket, but ordered by their digests. When
  * the cursor reaches such a group, it sorts the members that are in the range on the heap, without
- * their heads. The entries of one key of a timed store need no sorting, and are sought directly.
+ * their heads. The entries of one key in a window, session or versioned store need no sorting, so
+ * the cursor seeks to them directly.
  */
 final class BucketCursor implements AutoCloseable {
 
@@ -25,7 +27,10 @@ final class BucketCursor implements AutoCloseable {
     private final Range range;
     private final LongAdder scanned;
 
-    /** The length of the wanted keys if they are long and in order in the bucket; otherwise 0. */
+    /**
+     * The key length if this is a scan of one long key, whose entries are stored in order;
+     * otherwise 0.
+     */
     private final int orderedBytes;
 
     /** Whether reading a group has moved {@link #cursor} to {@link #ahead} already. */
@@ -38,7 +43,7 @@ final class BucketCursor implements AutoCloseable {
 
     private byte @Nullable [] key;
 
-    /** The row of the current key if that is long, or null. */
+    /** The stored value (row) of the current key if the key is long; otherwise null. */
     private byte @Nullable [] row;
 
     /**
@@ -91,7 +96,7 @@ final class BucketCursor implements AutoCloseable {
             if (LongKeys.isLong(found)) {
                 group = readGroup(found);
             } else if (found.length < LongKeys.HEAD_BYTES || range.contains(found)) {
-                return found; // a bare head precedes the long lower bound that it was cut from
+                return found; // skips a bare head that precedes a long lower bound
             }
         }
         byte[] member = group.next();

@@ -12,13 +12,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.query.Position;
 
 /**
- * How far a state store is committed. It is written together with the data that it speaks of.
+ * The commit metadata of a state store. A transactional store writes it in the same batch as the
+ * data that it commits.
  *
- * @param version of this record and of the bucket: docs/format/kafka-streams.md
- * @param layout how the data lies in the bucket
- * @param isDirty whether writes may have followed that nobody has committed
- * @param offsets what Kafka Streams wants to know again: how far the store has each changelog
- * @param position how far the store has the input
+ * @param version the format version of this record and of the bucket; see
+ *     docs/format/kafka-streams.md
+ * @param layout the encoding of the bucket's entries
+ * @param isDirty whether uncommitted writes may have followed this commit
+ * @param offsets the committed changelog offsets, which Kafka Streams reads back
+ * @param position the committed input offsets, for interactive queries
  */
 record CommitRecord(
         int version,
@@ -28,8 +30,8 @@ record CommitRecord(
         Position position) {
 
     /**
-     * What Kafka Streams commits for a task's store that has nothing of its changelog. Without any
-     * offset, it would take the store for damaged.
+     * The offset that Kafka Streams commits for a store that contains nothing from its changelog.
+     * It would treat a store with no offset at all as corrupt.
      */
     static final long OFFSET_UNKNOWN = -4;
 
@@ -48,7 +50,7 @@ record CommitRecord(
         return offsets.values().stream().allMatch(offset -> offset == OFFSET_UNKNOWN);
     }
 
-    /** Says that writes follow which are not committed. */
+    /** Returns a copy with the dirty flag set. */
     CommitRecord asDirty() {
         return new CommitRecord(version, layout, true, offsets, position);
     }
@@ -61,7 +63,7 @@ record CommitRecord(
     /**
      * Returns the offsets after a commit.
      *
-     * @param changes with null for an offset that is gone; if there are none, all are gone
+     * @param changes the new offsets; a null value removes an offset, and an empty map removes all
      */
     Map<TopicPartition, Long> offsetsAfter(Map<TopicPartition, Long> changes) {
         if (changes.isEmpty()) {

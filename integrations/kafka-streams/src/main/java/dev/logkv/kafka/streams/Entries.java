@@ -16,8 +16,8 @@ import org.apache.kafka.streams.state.internals.ManagedKeyValueIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of some ranges, one after the other, as Kafka's iterator. Each range is opened when
- * the iterator comes to it, unless there is only one.
+ * Adapts a sequence of range scans or point lookups to Kafka's {@link KeyValueIterator}. Ranges are
+ * opened lazily, except in {@link OfKeys}. Not thread-safe.
  */
 class Entries<K> implements KeyValueIterator<K, byte[]> {
 
@@ -29,22 +29,23 @@ class Entries<K> implements KeyValueIterator<K, byte[]> {
     private @Nullable KeyValue<K, byte[]> next;
     private boolean isClosed;
 
-    /** What an iterator reads. */
+    /** The source of an iterator's entries. */
     sealed interface Source<K> {}
 
     /**
-     * Single entries.
+     * A sequence of point lookups.
      *
-     * @param reader returns the entry of a key, or null to leave it out
+     * @param reader returns the entry for a key, or null to skip it
      */
     record LookUps<K>(Iterator<byte[]> keys, Function<byte[], @Nullable KeyValue<K, byte[]>> reader)
             implements Source<K> {}
 
     /**
-     * Ranges, one after the other.
+     * A sequence of range scans.
      *
-     * @param isOneKey whether each range is for the entries of a single key of a timed store
-     * @param reader returns the entry at which a scan stands, or null to leave it out
+     * @param isOneKey whether each range covers a single key of a window, session or versioned
+     *     store
+     * @param reader returns the scan's current entry, or null to skip it
      */
     record Scans<K>(
             Iterator<Range> ranges,
@@ -58,7 +59,7 @@ class Entries<K> implements KeyValueIterator<K, byte[]> {
         this.source = source;
     }
 
-    /** Those of one key of a window store. */
+    /** The iterator over the windows of one key. */
     static final class OfWindows extends Entries<Long> implements WindowStoreIterator<byte[]> {
         OfWindows(TaskBucket bucket, IsolationLevel level, Source<Long> source) {
             super(bucket, level, source);
@@ -118,18 +119,21 @@ class Entries<K> implements KeyValueIterator<K, byte[]> {
     }
 
     /**
-     * Called when the store was closed before the last entry. Kafka's stores with windows have no
-     * more entries then. Others throw.
+     * Called if the store closes during iteration. By default the iteration just ends, as in
+     * Kafka's windowed stores; key-value stores throw.
      */
     void storeIsClosed() {}
 
-    /** Those of a key-value store. Kafka's timestamp adapter casts them to this interface. */
+    /**
+     * The iterator of a key-value store. Kafka's timestamp adapter casts it to {@link
+     * ManagedKeyValueIterator}.
+     */
     static final class OfKeys extends Entries<Bytes>
             implements ManagedKeyValueIterator<Bytes, byte[]> {
 
         private Runnable onClose = () -> {};
 
-        /** Opened at once: it shows nothing that is written later. */
+        /** Opens the scan immediately, so that it does not see later writes. */
         OfKeys(TaskBucket bucket, IsolationLevel level, Iterator<Range> ranges) {
             super(
                     bucket,

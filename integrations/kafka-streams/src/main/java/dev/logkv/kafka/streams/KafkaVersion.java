@@ -8,11 +8,11 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.StreamsException;
 
 /**
- * Rejects a Kafka Streams that is too old. Every public entry point calls {@link #check} before it
- * touches an API that older versions lack.
+ * Rejects Kafka Streams versions before 4.4. Every public entry point calls {@link #check} before
+ * it touches an API that older versions lack.
  *
- * <p>Versions up to 4.2 cannot leave changelog offsets to a store. 4.3 can, but does not commit a
- * store when its uncommitted writes grow, so a transactional store would fill the heap.
+ * <p>Versions up to 4.2 do not let a store manage its changelog offsets. 4.3 does, but does not
+ * commit a store when its uncommitted writes grow, so a transactional store would fill the heap.
  */
 final class KafkaVersion {
 

@@ -6,7 +6,7 @@ import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
 
-/** Makes the key-value stores of all tasks. */
+/** Creates a key-value store for each task. */
 class KeyValueSupplier implements KeyValueBytesStoreSupplier {
 
     private final String name;
@@ -23,7 +23,7 @@ class KeyValueSupplier implements KeyValueBytesStoreSupplier {
                 : new KeyValueSupplier(name, values);
     }
 
-    /** Kafka Streams looks at the interfaces of a supplier, too. */
+    /** Kafka Streams also checks a supplier for marker interfaces. */
     private static final class WithHeaders extends KeyValueSupplier
             implements HeadersBytesStoreSupplier {
         WithHeaders(String name) {

@@ -6,17 +6,18 @@ import org.apache.kafka.streams.state.TimestampedBytesStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a state store lies in its bucket. If an application changes it, {@link Relayout} writes the
- * entries anew.
+ * The encoding of a state store's keys and values in its bucket. If an application's change affects
+ * it, {@link Relayout} rewrites the entries.
  *
- * @param values what is before each value
- * @param keys what is around each key; null if the keys have no time
+ * @param values the value format
+ * @param keys the key encoding; null for a plain key-value store
  * @param hasTimeIndex whether the bucket also has a {@link TimeIndex}
  */
 record Layout(ValueFormat values, @Nullable TimedKeys keys, boolean hasTimeIndex) {
 
     /**
-     * Returns what makes a stored key of this layout from one of another, or null if nothing can.
+     * Returns a function that converts stored keys from an old layout to this one, or null if that
+     * is impossible.
      */
     @Nullable UnaryOperator<byte[]> keysFrom(Layout old) {
         TimedKeys next = keys;
@@ -28,7 +29,10 @@ record Layout(ValueFormat values, @Nullable TimedKeys keys, boolean hasTimeIndex
                 : null;
     }
 
-    /** Returns what makes a value of this layout from one of another, or null if nothing can. */
+    /**
+     * Returns a function that converts values from an old layout to this one, or null if that is
+     * impossible.
+     */
     @Nullable UnaryOperator<byte[]> valuesFrom(Layout old) {
         if (values == old.values) {
             return UnaryOperator.identity();

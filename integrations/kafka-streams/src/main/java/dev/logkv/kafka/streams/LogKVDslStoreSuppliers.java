@@ -11,35 +11,37 @@ import org.apache.kafka.streams.state.SessionBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowBytesStoreSupplier;
 
 /**
- * Puts the stores of all operators of Kafka Streams on LogKV. An application names this class in
- * its configuration:
+ * Makes LogKV the default state store of the Kafka Streams DSL, instead of RocksDB. Name this class
+ * in the application's configuration:
  *
  * <pre>{@code
  * dsl.store.suppliers.class=dev.logkv.kafka.streams.LogKVDslStoreSuppliers
  * }</pre>
  *
- * <p>All tasks of an instance share one LogKV store, in the directory {@code logkv} beside their
- * own ones.
+ * <p>All tasks of an instance share one LogKV store, in the directory {@code logkv} next to the
+ * task directories.
  */
 public final class LogKVDslStoreSuppliers implements DslStoreSuppliers {
 
     /**
-     * How much memory the recent writes of all tasks of an instance may take outside the heap, in
-     * bytes. At least 1 MiB, default 256 MiB.
+     * Setting: the off-heap memory budget for memtables, in bytes, shared by all tasks of an
+     * instance. At least 1 MiB, default 256 MiB.
      */
     public static final String MEMORY_BYTES_CONFIG = "logkv.memory.bytes";
 
-    /** How data is compressed: {@code none}, the default, or {@code lz4}, which needs logkv-lz4. */
+    /**
+     * Setting: table compression, {@code none} (the default) or {@code lz4}, which needs logkv-lz4.
+     */
     public static final String COMPRESSION_CONFIG = "logkv.compression";
 
     /** Kafka Streams calls this constructor. */
     public LogKVDslStoreSuppliers() {}
 
     /**
-     * Checks the settings, and logs a warning for an unknown name that begins with {@code logkv.}.
-     * The stores read the settings again when they are opened.
+     * Validates the settings, and logs a warning for an unknown name that begins with {@code
+     * logkv.}. The stores read the settings again when they are opened.
      *
-     * @throws org.apache.kafka.common.config.ConfigException if one is out of its range
+     * @throws org.apache.kafka.common.config.ConfigException if a value is invalid
      * @throws org.apache.kafka.streams.errors.StreamsException if Kafka Streams is older than 4.4
      */
     @Override
@@ -88,7 +90,9 @@ public final class LogKVDslStoreSuppliers implements DslStoreSuppliers {
                 ValueFormat.of(parameters.storeFormat(), ValueFormat.PLAIN));
     }
 
-    /** Whether the operator asks for all windows that have closed since it last asked. */
+    /**
+     * Whether the operator emits final results, for which it fetches newly closed windows by time.
+     */
     private static boolean isReadByTime(EmitStrategy strategy) {
         return strategy.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;
     }

@@ -22,7 +22,7 @@ import org.apache.kafka.streams.state.ReadOnlyKeyValueStore;
 import org.apache.kafka.streams.state.TimestampedBytesStore;
 import org.jspecify.annotations.Nullable;
 
-/** A key-value store. A key of Kafka Streams is a key of the bucket. */
+/** A Kafka Streams key-value store. Its keys map directly to the keys of a {@link TaskBucket}. */
 class LogKVKeyValueStore extends LogKVStateStore implements KeyValueStore<Bytes, byte[]> {
 
     private LogKVKeyValueStore(String name, ValueFormat values) {
@@ -33,7 +33,9 @@ class LogKVKeyValueStore extends LogKVStateStore implements KeyValueStore<Bytes,
         super(store, level);
     }
 
-    /** Kafka Streams looks at the interfaces of a store to know what is before its values. */
+    /**
+     * Creates a store with the marker interface from which Kafka Streams infers the value format.
+     */
     static LogKVKeyValueStore of(String name, ValueFormat values) {
         return switch (values) {
             case PLAIN -> new LogKVKeyValueStore(name, values);
@@ -160,7 +162,7 @@ class LogKVKeyValueStore extends LogKVStateStore implements KeyValueStore<Bytes,
         return bucket;
     }
 
-    // Kafka Streams asks with the keys of the store, as bytes.
+    // Kafka Streams passes the query's keys in serialized form.
     @SuppressWarnings("unchecked")
     @Override
     @Nullable Supplier<@Nullable Object> answerTo(Query<?> query, IsolationLevel isolationLevel) {

@@ -16,10 +16,10 @@ import org.apache.kafka.streams.state.ReadOnlySessionStore;
 import org.apache.kafka.streams.state.SessionStore;
 import org.jspecify.annotations.Nullable;
 
-/** A session store. See {@link TimedKeys} for its keys. */
+/** A Kafka Streams session store. See {@link TimedKeys} for the key encoding. */
 class LogKVSessionStore extends TimedStore implements SessionStore<Bytes, byte[]> {
 
-    /** No limit of time. */
+    /** An unbounded time. */
     private static final long MAX = Long.MAX_VALUE;
 
     private LogKVSessionStore(SessionSupplier settings) {
@@ -30,7 +30,9 @@ class LogKVSessionStore extends TimedStore implements SessionStore<Bytes, byte[]
         super(store, level);
     }
 
-    /** Kafka Streams looks at the interfaces of a store to know what is before its values. */
+    /**
+     * Creates a store with the marker interface from which Kafka Streams infers the value format.
+     */
     static LogKVSessionStore of(SessionSupplier settings) {
         return settings.values() == ValueFormat.HEADERS
                 ? new WithHeaders(settings)
@@ -84,7 +86,7 @@ class LogKVSessionStore extends TimedStore implements SessionStore<Bytes, byte[]
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> findSessions(
             long earliestSessionEndTime, long latestSessionEndTime) {
-        // Sessions are final when they have expired, and are asked for then.
+        // Includes expired sessions: the operator fetches them as final results when they expire.
         long earliest = Math.max(earliestSessionEndTime, time.earliestKept());
         Selection wanted = new Selection(null, null, earliest, latestSessionEndTime);
         return new Entries<>(bucket(), level, byTime(wanted, true, this::session));
@@ -167,7 +169,7 @@ class LogKVSessionStore extends TimedStore implements SessionStore<Bytes, byte[]
         return ByteBuffer.wrap(storedKey).getLong(storedKey.length - Long.BYTES);
     }
 
-    // Kafka Streams asks with the keys of the store, as bytes.
+    // Kafka Streams passes the query's keys in serialized form.
     @Override
     @Nullable Supplier<@Nullable Object> answerTo(Query<?> query, IsolationLevel isolationLevel) {
         if (query instanceof WindowRangeQuery<?, ?> ofKey && ofKey.getKey().isPresent()) {

@@ -18,20 +18,21 @@ import org.apache.kafka.streams.query.QueryResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all state stores have in common: how they are opened, restored, committed and closed.
+ * The base class of all state stores: opening, changelog restoration, commit and close. One thread
+ * writes; any number read.
  *
- * <p>A view of a store is another object of the same class, which reads the same bucket at its own
- * isolation level.
+ * <p>A read-only view, as {@code readOnly} returns it, is another instance of the same class that
+ * reads the same bucket at its own isolation level.
  */
 abstract class LogKVStateStore implements StateStore {
 
-    /** Which writes are seen: all, or only committed ones. */
+    /** Whether reads see uncommitted writes. */
     final IsolationLevel level;
 
     private final String name;
     private final Layout layout;
 
-    /** Has the bucket: this, unless this is a view. */
+    /** The store that owns the bucket: this one, unless this is a view. */
     private final LogKVStateStore owner;
 
     private @Nullable StateStoreContext context;
@@ -44,7 +45,7 @@ abstract class LogKVStateStore implements StateStore {
         this.owner = this;
     }
 
-    /** Makes a view. */
+    /** Creates a read-only view. */
     LogKVStateStore(LogKVStateStore store, IsolationLevel level) {
         this.name = store.name;
         this.layout = store.layout;
@@ -80,7 +81,7 @@ abstract class LogKVStateStore implements StateStore {
     /** Called with each bucket before it is used. */
     void opened(TaskBucket opened) {}
 
-    /** Applies records of the changelog. */
+    /** Applies changelog records. */
     abstract void restore(Collection<ConsumerRecord<byte[], byte[]>> records, TaskBucket into);
 
     /** Returns the bucket to restore into. */
@@ -108,14 +109,14 @@ abstract class LogKVStateStore implements StateStore {
         }
     }
 
-    // Kafka's interface does not say that it returns null.
+    // Kafka's interface lacks a nullness annotation.
     @SuppressWarnings("NullAway")
     @Override
     public final @Nullable Long committedOffset(TopicPartition partition) {
         return bucket().committed().offsets().get(partition);
     }
 
-    // Deprecated because a later Kafka will expect it of every store.
+    // Deprecated because a future Kafka version will require this of every store.
     @SuppressWarnings("deprecation")
     @Override
     public final boolean managesOffsets() {
@@ -164,7 +165,7 @@ abstract class LogKVStateStore implements StateStore {
     }
 
     /**
-     * Returns what finds the answer to a query, or null if the store does not know such queries.
+     * Returns a function that executes the query, or null if the store does not support its type.
      */
     abstract @Nullable Supplier<@Nullable Object> answerTo(
             Query<?> query, IsolationLevel isolationLevel);

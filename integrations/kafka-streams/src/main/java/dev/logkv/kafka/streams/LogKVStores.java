@@ -7,8 +7,8 @@ import org.apache.kafka.streams.state.VersionedBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowBytesStoreSupplier;
 
 /**
- * Suppliers for single stores on LogKV, in the place of those in Kafka's {@code Stores}. They are
- * for {@code Materialized.as}, and for the stores of processors:
+ * Factories for individual LogKV state stores, the counterpart of Kafka's {@code Stores}. Use the
+ * suppliers with {@code Materialized.as} or in the Processor API:
  *
  * <pre>{@code
  * topology.addStateStore(
@@ -29,7 +29,9 @@ public final class LogKVStores {
         return KeyValueSupplier.of(name, ValueFormat.PLAIN);
     }
 
-    /** Returns a supplier for {@code Stores.timestampedKeyValueStoreBuilder} and tables. */
+    /**
+     * Returns a supplier for {@code Stores.timestampedKeyValueStoreBuilder} or a {@code KTable}.
+     */
     public static KeyValueBytesStoreSupplier timestampedKeyValueStore(String name) {
         KafkaVersion.check();
         return KeyValueSupplier.of(name, ValueFormat.TIMESTAMPED);
@@ -38,10 +40,9 @@ public final class LogKVStores {
     /**
      * Returns a supplier for {@code Stores.windowStoreBuilder}.
      *
-     * @param retention how long entries are kept at least; not shorter than a window
-     * @param window how long a window is
-     * @param retainDuplicates whether entries with the same key and window are kept beside each
-     *     other
+     * @param retention the minimum time for which entries are kept; at least the window size
+     * @param window the window size
+     * @param retainDuplicates whether to keep multiple entries with the same key and window
      * @throws IllegalArgumentException if the retention is shorter than a window
      */
     public static WindowBytesStoreSupplier windowStore(
@@ -52,7 +53,8 @@ public final class LogKVStores {
     }
 
     /**
-     * Returns a supplier for {@code Stores.timestampedWindowStoreBuilder} and windowed tables.
+     * Returns a supplier for {@code Stores.timestampedWindowStoreBuilder} or a windowed {@code
+     * KTable}.
      *
      * @see #windowStore
      */
@@ -71,19 +73,20 @@ public final class LogKVStores {
     /**
      * Returns a supplier for {@code Stores.sessionStoreBuilder}.
      *
-     * @param retention how long sessions are kept at least, after their end
+     * @param retention the minimum time for which a session is kept after its end
      */
     public static SessionBytesStoreSupplier sessionStore(String name, Duration retention) {
         KafkaVersion.check();
-        // No time index: few topologies emit final results from it, and all writes would pay.
+        // No time index: it would slow every write, and few topologies emit final results from this
+        // store.
         return SessionSupplier.of(name, retention, /* isReadByTime= */ false, ValueFormat.PLAIN);
     }
 
     /**
-     * Returns a supplier for {@code Stores.versionedKeyValueStoreBuilder} and tables. Their joins
-     * with streams find the value of the time of a record.
+     * Returns a supplier for {@code Stores.versionedKeyValueStoreBuilder} or a {@code KTable}. A
+     * stream-table join then sees the value that was valid at each record's timestamp.
      *
-     * @param historyRetention how far the history goes back. Records that are older are dropped
+     * @param historyRetention how long old versions are kept; older records are dropped
      */
     public static VersionedBytesStoreSupplier versionedKeyValueStore(
             String name, Duration historyRetention) {

@@ -26,11 +26,11 @@ import org.apache.kafka.streams.state.VersionedRecordIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A versioned store: it knows what the value of a key was at a time, as far back as its history
- * goes. See {@link VersionKeys} for its entries.
+ * A Kafka Streams versioned store, which returns a key's value as of any time within the history
+ * retention. See {@link VersionKeys} for the encoding.
  *
- * <p>The owner of the store writes; any number of threads read. They look at the latest version
- * first: what takes its place meanwhile is in the history then.
+ * <p>One thread writes; any number read. Readers check the latest version before the history, so a
+ * version that is superseded concurrently is still found in the history.
  */
 final class LogKVVersionedStore extends LogKVStateStore
         implements VersionedKeyValueStore<Bytes, byte[]> {
@@ -82,13 +82,14 @@ final class LogKVVersionedStore extends LogKVStateStore
         return end;
     }
 
-    // Kafka's interface does not say that it returns null.
+    // Kafka's interface lacks a nullness annotation.
     @SuppressWarnings("NullAway")
     @Override
     public @Nullable VersionedRecord<byte[]> delete(Bytes key, long timestamp) {
         requireNonNull(key, "key");
         if (isTooOld(timestamp)) {
-            time.countDropped(); // unlike a late put, it leaves the position, as in Kafka's store
+            time.countDropped(); // as in Kafka's store, a late put advances the position but
+            // this does not
             return null;
         }
         VersionedRecord<byte[]> old = get(key, timestamp);
@@ -113,10 +114,10 @@ final class LogKVVersionedStore extends LogKVStateStore
     }
 
     /**
-     * What a new version changes.
+     * The effect of inserting a version.
      *
-     * @param end the end of the new version
-     * @param rows writes the entries
+     * @param end the new version's valid-to time
+     * @param rows writes the changed entries
      */
     private record Change(long end, Consumer<Rows> rows) {}
 
@@ -126,7 +127,7 @@ final class LogKVVersionedStore extends LogKVStateStore
     private Change change(Bytes key, byte @Nullable [] value, long start) {
         Version latest = latest(key);
         Version at = latest != null && latest.start() <= start ? latest : firstAfter(key, start);
-        // The new version takes the second part of this one, or all.
+        // The version that is valid at start. The new one truncates or replaces it.
         Version split = at != null && at.start() <= start ? at : null;
         Version next = at == null ? latest : at;
         long end = split != null ? split.end() : next == null ? LATEST : next.start();
@@ -144,7 +145,8 @@ final class LogKVVersionedStore extends LogKVStateStore
                                         split.start(), split.isDeletion() ? null : split.value()));
                     }
                     if (value != null || end != LATEST) {
-                        // A deletion of the same time may stay: a version begins there in any case.
+                        // A deletion with the same timestamp can stay: a version starts there
+                        // either way.
                         rows.put(keys.ofVersion(key, end), VersionKeys.row(start, value));
                         return;
                     }
@@ -155,7 +157,7 @@ final class LogKVVersionedStore extends LogKVStateStore
                 });
     }
 
-    // Kafka's interface does not say that it returns null.
+    // Kafka's interface lacks a nullness annotation.
     @SuppressWarnings("NullAway")
     @Override
     public @Nullable VersionedRecord<byte[]> get(Bytes key) {
@@ -163,7 +165,7 @@ final class LogKVVersionedStore extends LogKVStateStore
         return latest == null ? null : record(latest);
     }
 
-    // Kafka's interface does not say that it returns null.
+    // Kafka's interface lacks a nullness annotation.
     @SuppressWarnings("NullAway")
     @Override
     public @Nullable VersionedRecord<byte[]> get(Bytes key, long asOfTimestamp) {
@@ -175,7 +177,7 @@ final class LogKVVersionedStore extends LogKVStateStore
         return old == null || old.isDeletion() || old.start() > asOfTimestamp ? null : record(old);
     }
 
-    /** Returns the earliest time that the history reaches back to. */
+    /** Returns the earliest time within the history retention. */
     private long earliest() {
         return Math.max(0, time.streamTime() - time.retention().millis());
     }
@@ -192,7 +194,7 @@ final class LogKVVersionedStore extends LogKVStateStore
         return row == null ? null : keys.version(storedKey, row);
     }
 
-    /** Returns the first part of the history that ends after a time, or null. */
+    /** Returns the key's first stored version or deletion that ends after a time, or null. */
     private @Nullable Version firstAfter(Bytes key, long after) {
         try (Entries<byte[]> history = history(key, after)) {
             return history.hasNext() ? version(history.next()) : null;
@@ -203,7 +205,7 @@ final class LogKVVersionedStore extends LogKVStateStore
         return keys.version(row.key, row.value);
     }
 
-    /** Returns the parts of a key's history that end after a time, in their order. */
+    /** Returns the key's stored versions and deletions that end after a time, oldest first. */
     private Entries<byte[]> history(Bytes key, long after) {
         long first = Math.max(after, time.earliestKept());
         Function<Scan, @Nullable KeyValue<byte[], byte[]>> reader =
@@ -223,8 +225,8 @@ final class LogKVVersionedStore extends LogKVStateStore
     }
 
     /**
-     * Returns all versions of a key that were valid in a time, to which both its ends belong. The
-     * latest comes first, unless somebody wants another order.
+     * Returns the versions of a key that were valid at some time between {@code from} and {@code
+     * to}, inclusive. They are newest first unless the order is ascending.
      */
     private VersionedRecordIterator<byte[]> versions(
             Bytes key, long from, long to, ResultOrder order) {
@@ -263,7 +265,7 @@ final class LogKVVersionedStore extends LogKVStateStore
         public void close() {}
     }
 
-    // Kafka Streams asks with the keys of the store, as bytes.
+    // Kafka Streams passes the query's keys in serialized form.
     @Override
     @Nullable Supplier<@Nullable Object> answerTo(Query<?> query, IsolationLevel isolationLevel) {
         LogKVVersionedStore view = new LogKVVersionedStore(this, isolationLevel);

@@ -21,17 +21,17 @@ import org.apache.kafka.streams.state.internals.CachingWindowStore;
 import org.apache.kafka.streams.state.internals.WrappedStateStore;
 import org.jspecify.annotations.Nullable;
 
-/** A window store. See {@link TimedKeys} for its keys. */
+/** A Kafka Streams window store. See {@link TimedKeys} for the key encoding. */
 class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> {
 
     private static final System.Logger LOG = System.getLogger("dev.logkv.kafka.streams");
 
     private final WindowSupplier settings;
 
-    /** That of the settings, unless the cache above the store needs another. */
+    /** The supplier's order, unless the cache above the store requires key order. */
     private volatile WindowOrder order;
 
-    /** Tells entries apart that have the same key and the same window. */
+    /** The sequence number that distinguishes duplicates with the same key and window. */
     private int duplicate;
 
     private LogKVWindowStore(WindowSupplier settings) {
@@ -47,7 +47,9 @@ class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> 
         this.duplicate = store.duplicate;
     }
 
-    /** Kafka Streams looks at the interfaces of a store to know what is before its values. */
+    /**
+     * Creates a store with the marker interface from which Kafka Streams infers the value format.
+     */
     static LogKVWindowStore of(WindowSupplier settings) {
         return switch (settings.values()) {
             case PLAIN -> new LogKVWindowStore(settings);
@@ -92,7 +94,7 @@ class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> 
     public void put(Bytes key, byte @Nullable [] value, long windowStartTimestamp) {
         if (settings.retainDuplicates()) {
             if (value == null) {
-                return; // nobody can say which of them to remove
+                return; // a delete cannot identify one of the duplicates
             }
             duplicate = (duplicate + 1) & Integer.MAX_VALUE;
         }
@@ -125,7 +127,7 @@ class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> 
     }
 
     private long earliest() {
-        // A window closes at the moment in which it expires, and is asked for then.
+        // A window can expire at the instant it closes, when the operator still has to fetch it.
         return settings.isReadByTime() ? Math.max(0, time.earliest() - 1) : time.earliest();
     }
 
@@ -195,7 +197,7 @@ class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> 
                 keys.keyOf(storedKey), new TimeWindow(start, end < 0 ? Long.MAX_VALUE : end));
     }
 
-    // Kafka Streams asks with the keys of the store, as bytes.
+    // Kafka Streams passes the query's keys in serialized form.
     @Override
     @Nullable Supplier<@Nullable Object> answerTo(Query<?> query, IsolationLevel isolationLevel) {
         ReadOnlyWindowStore<Bytes, byte[]> view = readOnly(isolationLevel);

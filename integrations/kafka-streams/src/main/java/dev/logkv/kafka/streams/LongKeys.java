@@ -36,7 +36,7 @@ final class LongKeys {
 
     private LongKeys() {}
 
-    /** Whether a key is long. The answer is the same for its key in the bucket. */
+    /** Whether a key is long. The result is the same for its encoded form in the bucket. */
     static boolean isLong(byte[] key) {
         return key.length > HEAD_BYTES;
     }
@@ -95,7 +95,7 @@ final class LongKeys {
                 .array();
     }
 
-    /** Returns the long key of an entry of the bucket. Only the head of its key there is read. */
+    /** Reconstructs a long key from the head in the bucket key and the tail in the stored value. */
     static byte[] keyOf(byte[] inBucket, byte[] row) {
         int tailBytes = tailEnd(row) - Integer.BYTES;
         byte[] key = Arrays.copyOf(inBucket, HEAD_BYTES + tailBytes);
@@ -103,7 +103,7 @@ final class LongKeys {
         return key;
     }
 
-    /** Returns the value in the row of a long key. */
+    /** Extracts the user's value from the stored value (row) of a long key. */
     static byte[] valueOf(byte[] row) {
         return Arrays.copyOfRange(row, tailEnd(row), row.length);
     }
@@ -125,8 +125,8 @@ final class LongKeys {
     }
 
     /**
-     * Returns the range of the bucket between two long keys that differ only in their last bytes.
-     * It has the keys of their length in order.
+     * Returns the bucket range between two long keys that differ only in their last bytes. Within
+     * it, keys of the same length are in order.
      */
     static Range between(byte[] from, byte[] to, boolean isReversed) {
         Range range = Range.of(inBucket(from), inBucket(to));

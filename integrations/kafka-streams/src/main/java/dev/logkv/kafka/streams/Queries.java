@@ -11,15 +11,17 @@ import org.apache.kafka.streams.query.QueryConfig;
 import org.apache.kafka.streams.query.QueryResult;
 import org.jspecify.annotations.Nullable;
 
-/** Answers interactive queries. */
+/**
+ * Executes interactive queries (IQv2): checks the position bound and wraps results and failures.
+ */
 final class Queries {
 
     private Queries() {}
 
     /**
-     * Answers a query, or says why that is not possible.
+     * Executes a query, and returns its result or the reason for its failure.
      *
-     * @param answer null if the store does not know such queries
+     * @param answer executes the query; null if the store does not support its type
      */
     static <R> QueryResult<R> answer(
             Query<R> query,
@@ -29,7 +31,7 @@ final class Queries {
             TaskBucket bucket,
             @Nullable Supplier<@Nullable Object> answer) {
         long start = System.nanoTime();
-        // Before the entries are read, so that they are not behind it.
+        // Read before the entries, so that the result is at least as recent as the position.
         Position position = bucket.position(config.getIsolationLevel());
         QueryResult<R> result = answer(query, bound, store, bucket, position, answer);
         if (config.isCollectExecutionInfo()) {
@@ -40,7 +42,7 @@ final class Queries {
         return result;
     }
 
-    // A query says which type its result has.
+    // The query's type determines the result's type.
     @SuppressWarnings("unchecked")
     private static <R> QueryResult<R> answer(
             Query<R> query,
@@ -65,7 +67,7 @@ final class Queries {
         }
     }
 
-    /** Whether a store has all that a query wants to see of the partition. */
+    /** Whether the store's position has reached the query's bound for this partition. */
     private static boolean isReached(Position position, PositionBound bound, int partition) {
         Position wanted = bound.position();
         for (String topic : wanted.getTopics()) {

@@ -9,8 +9,8 @@ import org.apache.kafka.streams.errors.ProcessorStateException;
 /**
  * Migrates a state store to another {@link Layout} or to the current format version.
  *
- * <p>The entries are copied into a new bucket, which becomes that of the store when it is complete
- * and durable. A crash before that leaves the old bucket in use, and the copy as garbage.
+ * <p>The entries are copied into a new bucket, which replaces the old one once it is complete and
+ * durable. A crash before that leaves the old bucket in use, and the copy as garbage.
  */
 final class Relayout {
 
@@ -19,11 +19,11 @@ final class Relayout {
     private Relayout() {}
 
     /**
-     * Returns the bucket that has a store in a layout and in the current version: the given one, or
-     * a copy that has replaced it.
+     * Returns a bucket with the store's entries in the given layout and the current format version:
+     * either {@code bucket} or a copy that has replaced it.
      *
-     * @throws ProcessorStateException if no entry can be copied, because the store was of another
-     *     kind or had more in its values
+     * @throws ProcessorStateException if the entries cannot be converted, because the store was of
+     *     another kind or its values would lose timestamps or headers
      */
     static Bucket migrate(
             SharedStore shared, TaskDirectory task, String store, Bucket bucket, Layout layout) {

@@ -3,12 +3,13 @@ package dev.logkv.kafka.streams;
 import java.time.Duration;
 
 /**
- * How long entries with a time are kept. They expire and are removed as in Kafka's own persistent
- * stores, so that applications have the same results.
+ * The retention of a window, session or versioned store. Entries expire and are deleted at the same
+ * times as in Kafka's persistent stores, so that applications get the same results.
  *
- * @param millis how long an entry can be read after its time, in milliseconds
- * @param sliceMillis the length of the slices in {@link TimedKeys}: how much is removed at once. It
- *     is Kafka's segment interval, because what remains is visible again after a restart
+ * @param millis how long after its time an entry can be read, in milliseconds
+ * @param sliceMillis the slice length of {@link TimedKeys}, which is the unit of deletion. It must
+ *     equal Kafka's segment interval, because expired entries that are not yet deleted become
+ *     visible again after a restart
  */
 record Retention(long millis, long sliceMillis) {
 
@@ -31,7 +32,7 @@ record Retention(long millis, long sliceMillis) {
         return new Retention(millis, Math.max(millis / 24, 300_000));
     }
 
-    /** Returns a duration in milliseconds, at least 0. */
+    /** Converts a duration to milliseconds, and rejects a negative one. */
     static long millis(String name, Duration duration) {
         if (duration.isNegative()) {
             throw new IllegalArgumentException(name + " of " + duration + ", at least 0");
@@ -44,7 +45,7 @@ record Retention(long millis, long sliceMillis) {
         return now < millis ? 0 : now - millis + 1;
     }
 
-    /** Returns the earliest time that is not removed. */
+    /** Returns the earliest time whose slice is not yet due for deletion. */
     long earliestKept(long now) {
         long expired = now < millis ? 0 : now - millis;
         return expired - expired % sliceMillis;

@@ -5,7 +5,10 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Visits the entries of a range: those of the store, and over them the staged ones. */
+/**
+ * A merging iterator over a key range of a bucket and its {@link StagedWrites}, which take
+ * precedence. Not thread-safe.
+ */
 final class Scan implements AutoCloseable {
 
     private final BucketCursor stored;
@@ -15,7 +18,10 @@ final class Scan implements AutoCloseable {
     private byte @Nullable [] storedKey;
     private Map.@Nullable Entry<byte[], byte[]> stagedEntry;
 
-    /** Where this stands. One of both, or none before the first entry and after the last. */
+    /**
+     * The source of the current entry. Neither flag is set before the first entry or after the
+     * last.
+     */
     private boolean isAtStored;
 
     private boolean isAtStaged;
@@ -60,7 +66,7 @@ final class Scan implements AutoCloseable {
         return reversed ? -order : order;
     }
 
-    /** Returns the key, which nobody may change. */
+    /** Returns the current key, which the caller must not modify. */
     byte[] key() {
         byte[] key = isAtStaged && stagedEntry != null ? stagedEntry.getKey() : storedKey;
         if (key == null) {

@@ -6,7 +6,7 @@ import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.SessionBytesStoreSupplier;
 import org.apache.kafka.streams.state.SessionStore;
 
-/** Makes the session stores of all tasks. */
+/** Creates a session store for each task. */
 class SessionSupplier extends TimedSupplier implements SessionBytesStoreSupplier {
 
     private final boolean isReadByTime;
@@ -18,7 +18,8 @@ class SessionSupplier extends TimedSupplier implements SessionBytesStoreSupplier
     }
 
     /**
-     * @param isReadByTime whether the store is mostly asked for all entries of a short time
+     * @param isReadByTime whether the store is mostly read by short time ranges, and so needs a
+     *     time index
      */
     static SessionSupplier of(
             String name, Duration retention, boolean isReadByTime, ValueFormat values) {
@@ -28,7 +29,7 @@ class SessionSupplier extends TimedSupplier implements SessionBytesStoreSupplier
                 : new SessionSupplier(name, kept, isReadByTime, values);
     }
 
-    /** Kafka Streams looks at the interfaces of a supplier, too. */
+    /** Kafka Streams also checks a supplier for marker interfaces. */
     private static final class WithHeaders extends SessionSupplier
             implements HeadersBytesStoreSupplier {
         WithHeaders(String name, Retention retention, boolean isReadByTime) {

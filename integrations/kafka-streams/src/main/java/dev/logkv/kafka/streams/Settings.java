@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.streams.StreamsConfig;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration of an application says about its stores. */
+/** Reads the settings that affect the state stores from an application's configuration. */
 final class Settings {
 
     private static final System.Logger LOG = System.getLogger("dev.logkv.kafka.streams");
@@ -28,7 +28,10 @@ final class Settings {
 
     private static final List<String> KNOWN = List.of(COMPRESSION_CONFIG, MEMORY_BYTES_CONFIG);
 
-    /** Unknown names that were logged. Every store of every task reads the configuration. */
+    /**
+     * Unknown names that were already logged, since every store of every task reads the
+     * configuration.
+     */
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private Settings() {}
@@ -116,7 +119,7 @@ final class Settings {
                         + " to the class path or module path");
     }
 
-    /** Whether a store keeps its writes back until Kafka Streams commits them. */
+    /** Whether stores buffer their writes until Kafka Streams commits. */
     static boolean areStoresTransactional(Map<String, ?> configuration) {
         return isTrue(configuration.get(StreamsConfig.TRANSACTIONAL_STATE_STORES_CONFIG));
     }

@@ -22,29 +22,31 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The LogKV store that all tasks of an instance of Kafka Streams share. It is open while one of
- * their state stores is, and for some seconds after Kafka Streams has only looked at them.
+ * The reference-counted LogKV store shared by all tasks of a Kafka Streams instance. It is open
+ * while any of their state stores is, and may linger for some seconds during startup. Thread-safe.
  *
- * <p>Each state store has a bucket. The default bucket says how far each of them is committed; see
- * {@link CommitRecord}. A bucket that no {@link TaskDirectory} names is dropped: when the store is
- * opened, and every minute.
+ * <p>Each state store has a bucket, and a {@link CommitRecord} in the default bucket. Buckets that
+ * no {@link TaskDirectory} references are dropped when the store is opened, and then every minute.
  */
 final class SharedStore {
 
     private static final System.Logger LOG = System.getLogger("dev.logkv.kafka.streams");
 
-    /** Beside the directories of the tasks. */
+    /** The store's directory, next to the task directories. */
     private static final String DIRECTORY = "logkv";
 
     private static final long CLEANING_SECONDS = 60;
 
-    /** A log of this size is indexed in less time than a flush takes, in bytes. */
+    /** Up to this log size in bytes, recovery is faster than a flush. */
     private static final long LOG_BYTES_AT_REST = 1 << 20;
 
-    /** A look takes milliseconds, and longer in a JVM that has just begun: {@link #staysOpen}. */
+    /**
+     * The longest use that counts as a startup probe; see {@link #staysOpen}. A probe takes
+     * milliseconds, but longer in a cold JVM.
+     */
     private static final long LOOK_NANOS_MAX = 5_000_000_000L;
 
-    /** How long the store stays open after a look. */
+    /** How long the store stays open after a startup probe. */
     private static final long OPEN_SECONDS = 10;
 
     private static final ConcurrentHashMap<Path, SharedStore> OPEN = new ConcurrentHashMap<>();
@@ -52,23 +54,28 @@ final class SharedStore {
     private final Path instance;
     private final LogKV store;
 
-    /** Identifies the directory of the store, which may be deleted and made again; or null. */
+    /**
+     * The file key of the store's directory, to detect that it was deleted or recreated; or null.
+     */
     private final @Nullable Object directoryKey;
 
     private final Set<String> inUse = ConcurrentHashMap.newKeySet();
     private final LongAdder scanned = new LongAdder();
     private final ScheduledThreadPoolExecutor cleaner;
 
-    /** How many state stores use this. Guarded by the entry of {@link #OPEN}. */
+    /**
+     * The number of open state stores. This and the next three fields are guarded by the entry in
+     * {@link #OPEN}.
+     */
     private int users;
 
-    /** Since when there are any. Guarded in the same way. */
+    /** When {@link #users} last rose from 0. */
     private long usedSinceNanos;
 
-    /** How often the last of them has left. Guarded in the same way. */
+    /** The number of delayed closes scheduled so far. It identifies the latest one. */
     private int departures;
 
-    /** Why closing failed. Guarded in the same way. */
+    /** The failure of the final sync or close, if any. */
     private @Nullable LogKVException failure;
 
     private SharedStore(Path instance, LogKV store) {
@@ -82,9 +89,9 @@ final class SharedStore {
     }
 
     /**
-     * Returns the store of an instance, and opens it for the first one who asks.
+     * Returns the store of an instance, opening it on first use.
      *
-     * @param options matter only then
+     * @param options ignored if the store is already open
      * @throws LogKVException if it cannot be opened
      */
     static SharedStore acquire(Path instance, Options options) {
@@ -105,7 +112,7 @@ final class SharedStore {
                 });
     }
 
-    /** Returns whether nobody uses this, and its files were deleted. */
+    /** Returns whether the store is unused and its directory was deleted. */
     private boolean isAbandoned() {
         return users == 0 && !Objects.equals(directoryKey, directoryKey(instance));
     }
@@ -135,9 +142,9 @@ final class SharedStore {
     }
 
     /**
-     * Gives the store back. The last one who does closes it, unless it {@link #staysOpen}.
+     * Releases a reference. The last release closes the store, unless it {@link #staysOpen}.
      *
-     * @throws LogKVException if the last sync fails; the store is closed all the same
+     * @throws LogKVException if the final sync fails; the store is still closed
      */
     void release() {
         OPEN.compute(instance, (path, open) -> --users > 0 || staysOpen() ? this : closed());
@@ -147,12 +154,12 @@ final class SharedStore {
     }
 
     /**
-     * Returns whether the store is not closed yet, although nobody uses it.
+     * Decides whether to delay closing the unused store. If so, syncs it and schedules the close.
      *
-     * <p>When Kafka Streams starts, it opens and closes the state stores of one task after the
-     * other, and opens them again when the tasks are assigned. If a killed instance has left a long
-     * log, that would be indexed each time, or flushed while the start waits. So the store stays
-     * open for some seconds if it was used for a moment only, and little was written.
+     * <p>At startup, Kafka Streams probes each task's state stores by opening and closing them, and
+     * reopens them when the tasks are assigned. If a killed instance left a long log, it would be
+     * replayed on every open, or flushed while startup waits. So the store stays open for some
+     * seconds if it was used only briefly and little was written.
      */
     private boolean staysOpen() {
         if (System.nanoTime() - usedSinceNanos > LOOK_NANOS_MAX || !isLogLeft()) {
@@ -169,7 +176,7 @@ final class SharedStore {
         return true;
     }
 
-    /** Returns whether most of a long log was there when the store was opened. */
+    /** Returns whether the log is long although little was appended since the store was opened. */
     private boolean isLogLeft() {
         try {
             Stats stats = store.stats();
@@ -181,9 +188,9 @@ final class SharedStore {
     }
 
     /**
-     * Closes the store if nobody has used it since.
+     * Performs a delayed close, unless the store has been used since it was scheduled.
      *
-     * @param departure how often the last user had left then
+     * @param departure the value of {@link #departures} when the close was scheduled
      */
     void closeUnused(int departure) {
         OPEN.computeIfPresent(
@@ -195,11 +202,14 @@ final class SharedStore {
         }
     }
 
-    /** Closes the store. Throws nothing, so that nobody finds it again. */
+    /**
+     * Closes the store and returns null. Records a failure instead of throwing it, so that the
+     * store is always removed from {@link #OPEN}.
+     */
     private @Nullable SharedStore closed() {
         cleaner.shutdown();
         try {
-            // The next one to open it would have to index the log.
+            // Flush, or the next open would have to replay the log.
             if (store.stats().logBytes() > LOG_BYTES_AT_REST) {
                 store.flush();
             }
@@ -219,25 +229,27 @@ final class SharedStore {
         return store;
     }
 
-    /** Returns the counter of the steps of all scans, by which tests measure the cost of reads. */
+    /**
+     * Returns the number of cursor steps in all scans, with which tests measure the cost of reads.
+     */
     LongAdder scanned() {
         return scanned;
     }
 
-    /** Returns a bucket, which is not dropped before {@link #leave}. */
+    /** Returns a bucket, and protects it from being dropped until {@link #leave}. */
     Bucket use(String bucket) {
         inUse.add(bucket);
         return store.bucket(bucket);
     }
 
-    /** Ends the use of all buckets whose names begin with a prefix. */
+    /** Releases all buckets whose names begin with a prefix. */
     void leave(String prefix) {
         inUse.removeIf(bucket -> bucket.startsWith(prefix));
     }
 
     /**
-     * Returns how far a bucket is committed. A new one gets a record before it gets entries, so
-     * that their layout is known.
+     * Returns a bucket's commit record. For a new bucket, writes an empty record first, so that the
+     * layout of its entries is always known.
      */
     CommitRecord committed(Bucket bucket, Layout layout) {
         byte[] record = store.get(commitKey(bucket.name()));
@@ -249,12 +261,12 @@ final class SharedStore {
         return empty;
     }
 
-    /** Says how far a bucket is committed. */
+    /** Writes a bucket's commit record. */
     void commit(Bucket bucket, CommitRecord record) {
         store.put(commitKey(bucket.name()), record.encode());
     }
 
-    /** Empties a bucket. */
+    /** Atomically empties a bucket and replaces its commit record. */
     void clear(Bucket bucket, CommitRecord record) {
         store.write(
                 batch ->
@@ -265,7 +277,7 @@ final class SharedStore {
     /** Drops the buckets of tasks whose directory is gone. */
     void clean() {
         try {
-            // In this order: whoever makes a bucket has named it before.
+            // List the buckets first: a bucket is referenced or in use before it is created.
             Set<String> garbage = new HashSet<>(store.bucketNames());
             garbage.removeAll(TaskDirectory.bucketsOf(instance));
             garbage.removeAll(inUse);
@@ -278,7 +290,7 @@ final class SharedStore {
         }
     }
 
-    /** Returns where the default bucket has the {@link CommitRecord} of a bucket. */
+    /** Returns the key of a bucket's {@link CommitRecord} in the default bucket. */
     static byte[] commitKey(String bucket) {
         return bucket.getBytes(StandardCharsets.UTF_8);
     }

@@ -16,14 +16,14 @@ final class SortedKeys implements Iterator<byte[]> {
 
     private static final long BYTES_MAX = 32 << 20;
 
-    /** The heap that a key takes beside its bytes: an array header and a tree node. */
+    /** The heap overhead per key: an array header and a tree node. */
     private static final int ENTRY_BYTES = 64;
 
     private final Consumer<Consumer<byte[]>> source;
     private final Comparator<byte[]> order;
     private final long bytesMax;
 
-    /** The first keys after {@link #last}. */
+    /** The smallest keys after {@link #last}, in iteration order. */
     private final TreeSet<byte[]> part;
 
     private long bytes;

@@ -10,18 +10,20 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes since the last commit, in memory. One thread writes; any number read.
+ * A transactional store's uncommitted writes, sorted on the heap. One thread writes; any number
+ * read.
  *
- * <p>After a commit a new one takes its place, and nothing is removed from this one. So a reader
- * who asks this one first, and the store after it, misses nothing.
+ * <p>A commit replaces this buffer instead of clearing it. So a reader that checks the buffer first
+ * and the bucket second cannot miss a write.
  */
 final class StagedWrites {
 
-    /** In place of the value of a key that was removed. Known by its identity. */
+    /** The tombstone value, compared by identity. */
     static final byte[] REMOVED = new byte[0];
 
     /**
-     * What an entry takes on the heap beside its bytes: two arrays, a node, its part of the index.
+     * The heap overhead per entry: two array headers, a skip list node and its share of index
+     * nodes.
      */
     private static final int ENTRY_BYTES = 96;
 
@@ -30,7 +32,7 @@ final class StagedWrites {
 
     private volatile long bytes;
 
-    /** Returns the value, {@link #REMOVED}, or null if nobody wrote the key. */
+    /** Returns the value, {@link #REMOVED}, or null if the key has no staged write. */
     byte @Nullable [] get(byte[] key) {
         return writes.get(key);
     }
@@ -43,12 +45,12 @@ final class StagedWrites {
         bytes += old == null ? key.length + next.length + ENTRY_BYTES : next.length - old.length;
     }
 
-    /** Returns about how much memory this takes. */
+    /** Returns the approximate heap usage. */
     long bytes() {
         return bytes;
     }
 
-    /** Visits the writes in a range as they are now, in its direction. */
+    /** Returns a copy of the writes in a range, in the range's direction. */
     Iterator<Map.Entry<byte[], byte[]>> scan(Range range) {
         byte[] from = range.from();
         byte[] to = range.to();
@@ -58,7 +60,8 @@ final class StagedWrites {
         ConcurrentNavigableMap<byte[], byte[]> part = writes;
         part = from == null ? part : part.tailMap(from, true);
         part = to == null ? part : part.headMap(to, false);
-        // A copy: whoever writes while he reads would meet his own writes, and perhaps never end.
+        // Copied, or a caller that writes while iterating would see its own writes and might never
+        // finish.
         return List.copyOf((range.isReversed() ? part.descendingMap() : part).entrySet())
                 .iterator();
     }

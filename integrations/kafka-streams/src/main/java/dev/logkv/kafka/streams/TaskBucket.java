@@ -25,15 +25,15 @@ import org.apache.kafka.streams.query.Position;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket of a state store while it is open. One thread writes; any number read.
+ * The bucket of one open state store, with its commit protocol. One thread writes; any number read.
  *
- * <p>Where the application has transactional stores, writes are staged until Kafka Streams commits
- * them, and then written with their offsets as one batch. So the bucket is always as it was at a
- * commit, and a crash costs nothing.
+ * <p>With transactional stores, writes are staged on the heap until Kafka Streams commits, and are
+ * then written with their offsets in one atomic batch. So the bucket always reflects a commit, and
+ * needs no rebuild after a crash.
  *
- * <p>Otherwise writes go to the bucket at once. After a crash it is ahead of its offsets. That does
- * no harm where records may be processed twice. With exactly-once, the bucket is emptied when it is
- * opened again, and Kafka Streams restores it.
+ * <p>Otherwise writes go directly to the bucket, which after a crash is ahead of its committed
+ * offsets. That is harmless with at-least-once processing. With exactly-once, the bucket is emptied
+ * when it is reopened, and Kafka Streams restores it from the changelog.
  */
 final class TaskBucket {
 
@@ -47,7 +47,7 @@ final class TaskBucket {
 
     private volatile CommitRecord committed;
 
-    /** How far the writes since the last commit have the input. */
+    /** The input offsets of the writes since the last commit. */
     private volatile Position position = Position.emptyPosition();
 
     /** The position from the headers of restored records. Those are committed already. */
@@ -59,7 +59,7 @@ final class TaskBucket {
     /** Ranges that have expired; the next commit deletes them. */
     private List<Range> expired = List.of();
 
-    /** Whether nothing was ever written, so that no offset can be true. */
+    /** Whether the store was never written to, so that no changelog offset can be valid for it. */
     private boolean isBlank;
 
     private volatile boolean isClosed;
@@ -117,7 +117,7 @@ final class TaskBucket {
         }
         Bucket bucket = shared.use(name);
         boolean isDirty = shared.committed(bucket, layout).isDirty();
-        // Global stores are closed without a commit, and take every record again that is missing.
+        // Global stores are closed without a commit, and reconsume any records that they lack.
         boolean isGlobal = context.taskId().partition() < 0;
         if (isDirty && !isGlobal && Settings.isExactlyOnce(context.appConfigs())) {
             shared.clear(bucket, CommitRecord.empty(layout));
@@ -138,7 +138,7 @@ final class TaskBucket {
         }
     }
 
-    /** Opens a scan of the entries as they are now. It must be closed. */
+    /** Opens a point-in-time scan. It must be closed. */
     Scan scan(Range range, IsolationLevel level) {
         return scan(range, /* isOneKey= */ false, level);
     }
@@ -184,7 +184,7 @@ final class TaskBucket {
         }
     }
 
-    /** Stores several values, as one step unless they are staged. */
+    /** Stores several values: in one atomic batch, or in the staged writes. */
     void putAll(Consumer<Rows> entries) {
         isBlank = false;
         if (isTransactional) {
@@ -196,11 +196,11 @@ final class TaskBucket {
     }
 
     /**
-     * Stores what comes from the changelog. That is committed already. If it is ahead of the
-     * offset, it will be restored again, with the same result.
+     * Writes changelog records directly to the bucket, since they are already committed. If the
+     * bucket gets ahead of its offset, they are restored again with the same result.
      *
-     * @param records those that the entries come from; their headers may have a position
-     * @param expiredRanges what the records have made expire
+     * @param records the source of the entries; their headers may contain a position
+     * @param expiredRanges the ranges that expired because of these records
      */
     void restore(
             Collection<ConsumerRecord<byte[], byte[]>> records,
@@ -223,9 +223,10 @@ final class TaskBucket {
     }
 
     /**
-     * Deletes ranges that have expired, so that the store reads and writes them no more.
+     * Deletes expired ranges, which the store no longer reads or writes. A transactional store
+     * defers this to the next commit.
      *
-     * @param ranges none, or a superset of all that were passed before
+     * @param ranges empty, or a superset of all ranges passed before
      */
     void expire(List<Range> ranges) {
         if (ranges.isEmpty()) {
@@ -271,8 +272,8 @@ final class TaskBucket {
     /**
      * Commits all writes, together with the offsets.
      *
-     * <p>Offsets for a store that nobody has written to are not believed: Kafka Streams finds them
-     * in files that an earlier version has left, and they are those of another store.
+     * <p>Offsets are ignored for a store that was never written to: Kafka Streams takes them from
+     * files left by an earlier version, where they describe a different store.
      *
      * @param offsets see {@link CommitRecord#offsetsAfter}
      */
@@ -312,14 +313,14 @@ final class TaskBucket {
         return unknown;
     }
 
-    /** Returns what the last commit left. */
+    /** Returns the latest commit record. */
     CommitRecord committed() {
         return committed;
     }
 
-    /** Returns how far a reader at a level sees the input, at least. */
+    /** Returns a lower bound of the input position that is visible at an isolation level. */
     Position position(IsolationLevel level) {
-        // In this order: a commit in between leads to a position that both have.
+        // Read in this order, so that a concurrent commit cannot make both reads miss an offset.
         Position recent = position;
         Position all = committed.position().copy().merge(restored);
         return level == IsolationLevel.READ_COMMITTED && isTransactional ? all : all.merge(recent);
@@ -337,7 +338,7 @@ final class TaskBucket {
         return isClosed;
     }
 
-    /** Closes the bucket. Writes that are staged are gone. Closing twice does nothing. */
+    /** Closes the bucket and discards staged writes. Idempotent. */
     synchronized void close() {
         if (!isClosed) {
             isClosed = true;

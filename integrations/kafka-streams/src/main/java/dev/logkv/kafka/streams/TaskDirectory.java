@@ -21,21 +21,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory that Kafka Streams gives to a task. It contains no data, only a small file for each
- * state store, which names its bucket.
+ * The state directory that Kafka Streams assigns to a task. It contains no data, only a small file
+ * for each state store with the name of its bucket.
  *
- * <p>Kafka Streams forgets a task by deleting its directory: when the task has moved away for good,
- * when its state cannot be trusted, or when a user cleans up. The files go with it, and whatever no
- * file names is garbage.
+ * <p>Kafka Streams discards a task's state by deleting this directory: when the task has moved away
+ * permanently, when its state cannot be trusted, or on {@code cleanUp}. A bucket that no file
+ * references is then garbage.
  *
  * @param path the directory
  */
 record TaskDirectory(Path path) {
 
-    /** Contains the files. A name of its own, because a store may have any other. */
+    /**
+     * The subdirectory for these files, which keeps them from colliding with other stores' names.
+     */
     private static final String FILES = "logkv-stores";
 
-    /** The directories beside which the shared store lies: those of tasks and of global stores. */
+    /** The names of task and global store directories. The shared store is their sibling. */
     private static final Pattern OF_KAFKA_STREAMS = Pattern.compile("\\d+_\\d+|global");
 
     TaskDirectory {
@@ -43,8 +45,8 @@ record TaskDirectory(Path path) {
     }
 
     /**
-     * Returns the directory of the whole instance. A directory that Kafka Streams has not made, as
-     * in tests of single stores, is alone.
+     * Returns the state directory of the whole instance. A directory that Kafka Streams did not
+     * create, as in a unit test of one store, is its own instance.
      */
     Path instance() {
         Path parent = path.getParent();
@@ -57,7 +59,7 @@ record TaskDirectory(Path path) {
     @Nullable String bucketOf(String store) {
         try {
             String bucket = Files.readString(file(store), StandardCharsets.UTF_8);
-            return bucket.isEmpty() ? null : bucket; // a loss of power can leave a file empty
+            return bucket.isEmpty() ? null : bucket; // a power loss can leave the file empty
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
@@ -65,21 +67,24 @@ record TaskDirectory(Path path) {
         }
     }
 
-    /** Returns a name that no bucket ever had: what a deleted file named does not come back. */
+    /**
+     * Returns a new random bucket name, so that the data of a deleted task directory cannot
+     * reappear.
+     */
     String newBucket(String store) {
         return bucketPrefix(store)
                 + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
-    /** Returns how the names of all buckets of a state store begin. */
+    /** Returns the common prefix of a state store's bucket names. */
     String bucketPrefix(String store) {
         return path.getFileName() + "/" + store.substring(0, Math.min(store.length(), 200)) + "/";
     }
 
-    /** Makes a bucket that of a state store, as one step. */
+    /** Atomically points a state store at a bucket. */
     void assign(String store, String bucket) {
         Path file = file(store);
-        Path draft = file.resolveSibling(store + "~new"); // no store has such a name
+        Path draft = file.resolveSibling(store + "~new"); // not a valid store name
         try {
             Files.createDirectories(file.getParent());
             Files.write(
@@ -118,8 +123,7 @@ record TaskDirectory(Path path) {
     /**
      * Returns the buckets of all state stores of an instance.
      *
-     * @throws IOException if one of the files cannot be read; nobody may take its bucket for
-     *     garbage
+     * @throws IOException if a file cannot be read, since its bucket must not be treated as garbage
      */
     static Set<String> bucketsOf(Path instance) throws IOException {
         Set<String> buckets = new HashSet<>();
@@ -148,7 +152,7 @@ record TaskDirectory(Path path) {
         try {
             buckets.add(Files.readString(file, StandardCharsets.UTF_8));
         } catch (NoSuchFileException e) {
-            // deleted meanwhile, or a draft that has its name now
+            // concurrently deleted, or a temporary file that was renamed
         }
     }
 }

@@ -48,7 +48,7 @@ final class TimeSlices {
     /** Finds the slices of a bucket, with one seek for each. */
     void open(TaskBucket bucket) {
         StateStoreContext context = bucket.context();
-        // The sensor that the operators count with, too. Public API does not lead to it.
+        // The sensor that the operators use too. No public API exposes it.
         droppedRecords =
                 TaskMetrics.droppedRecordsSensor(
                         Thread.currentThread().getName(),
@@ -98,14 +98,14 @@ final class TimeSlices {
         return time >= retention.earliestKept(streamTime);
     }
 
-    /** Counts a record that came too late in Kafka's metric of dropped records. */
+    /** Counts a late record in Kafka's dropped-records metric. */
     void countDropped() {
         if (droppedRecords != null) {
             droppedRecords.record();
         }
     }
 
-    /** Notes the slice of a time. Call it before an entry of that time is written. */
+    /** Registers the slice of a time. Call it before writing an entry with that time. */
     void add(long time) {
         slices.add(keys.sliceOf(time));
     }
@@ -127,8 +127,8 @@ final class TimeSlices {
     }
 
     /**
-     * Returns one range for each slice, which together have all entries of some keys and times.
-     * They may have others, too.
+     * Returns one range per slice. Together they cover all entries within the key and time bounds,
+     * and possibly others.
      *
      * @see TimedKeys#range
      */

@@ -7,27 +7,28 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored keys of windows and sessions.
+ * The key encoding of window and session stores. A slice is a time partition, the equivalent of a
+ * segment in Kafka's RocksDB stores.
  *
  * <pre>
- * stored key := slice | key in the changelog
- * slice := time divided by the length of slices, 8 bytes
- * key in the changelog := key | time, 8 bytes | rest
+ * stored key := slice | changelog key
+ * slice := time divided by the slice length, 8 bytes
+ * changelog key := key | time, 8 bytes | rest
  * time := start of the window or end of the session
  * </pre>
  *
- * <p>So the entries of one key lie together in each slice, and the removal of a range takes all
- * that have expired. Kafka's caches expect the entries in this order.
+ * <p>So the entries of one key are adjacent within each slice, and one range deletion removes all
+ * expired slices. Kafka's caches expect the entries in this order.
  *
  * @param sliceMillis length of a slice, in milliseconds
  * @param suffixBytes length of time and rest, in bytes
  */
 record TimedKeys(long sliceMillis, int suffixBytes) {
 
-    /** After a window's start comes a number of four bytes that tells duplicates apart. */
+    /** A window's suffix: its start, and a 4-byte sequence number that distinguishes duplicates. */
     static final int WINDOW_SUFFIX_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** After a session's end comes its start. */
+    /** A session's suffix: its end and its start. */
     static final int SESSION_SUFFIX_BYTES = 2 * Long.BYTES;
 
     private static final int SLICE_BYTES = Long.BYTES;
@@ -41,7 +42,7 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
         return ByteBuffer.wrap(storedKey).getLong();
     }
 
-    /** Returns the least stored key that a slice can have. */
+    /** Returns the lower bound of a slice's stored keys. */
     static byte[] startOf(long slice) {
         return ByteBuffer.allocate(SLICE_BYTES).putLong(slice).array();
     }
@@ -51,12 +52,12 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
         return Range.of(startOf(slice), startOf(Long.MAX_VALUE));
     }
 
-    /** Returns the stored key for one of the changelog. */
+    /** Converts a changelog key to a stored key. */
     byte[] stored(byte[] changelogKey) {
         return inSlice(sliceOf(timeOf(changelogKey)), changelogKey);
     }
 
-    /** Returns the key in the changelog for a stored one. */
+    /** Converts a stored key to a changelog key. */
     static byte[] inChangelog(byte[] storedKey) {
         return Arrays.copyOfRange(storedKey, SLICE_BYTES, storedKey.length);
     }
@@ -65,7 +66,7 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
         return ByteBuffer.allocate(SLICE_BYTES + bytes.length).putLong(slice).put(bytes).array();
     }
 
-    /** Returns the time in a stored key or in one of the changelog. */
+    /** Returns the time in a stored key or a changelog key. */
     long timeOf(byte[] key) {
         return ByteBuffer.wrap(key).getLong(key.length - suffixBytes);
     }
@@ -75,7 +76,7 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
                 Arrays.copyOfRange(storedKey, SLICE_BYTES, storedKey.length - suffixBytes));
     }
 
-    /** Whether a stored key has a key within bounds, which are null if they are open. */
+    /** Whether the user key in a stored key is within inclusive bounds. A null bound is open. */
     boolean isWithin(@Nullable Bytes from, @Nullable Bytes to, byte[] storedKey) {
         int end = storedKey.length - suffixBytes;
         return (from == null || compare(storedKey, end, from) >= 0)
@@ -88,18 +89,19 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
     }
 
     /**
-     * Returns a range of a slice that has all its entries of some keys and times. It may have
-     * others, too. For a single key, both bounds are as long as its stored keys.
+     * Returns a range that covers a slice's entries within the key and time bounds, and possibly
+     * others. For a single key, both bounds have the length of its stored keys.
      *
-     * @param from the least key, or null
-     * @param to the greatest key, or null
+     * @param from the smallest key, or null
+     * @param to the largest key, or null
      * @param earliest the earliest time, 0 or more
-     * @param latest the latest time, which belongs to the range
+     * @param latest the latest time, inclusive
      */
     Range range(long slice, @Nullable Bytes from, @Nullable Bytes to, long earliest, long latest) {
         long start = slice * sliceMillis;
         long last = latest - start < sliceMillis ? latest : start + sliceMillis - 1;
-        // Wider times would take in the longer keys that begin with a bound.
+        // Clamp the times to the slice; wider ones would include longer keys that start with a
+        // bound.
         long first = Math.max(earliest, start);
         return Range.of(
                 inSlice(slice, low(from, to, first)),
@@ -115,9 +117,9 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
     }
 
     /**
-     * Returns an exclusive upper bound for the keys in the changelog that can be in a range. A
-     * prefix of the greatest key sorts after it if its time begins with a greater byte than the key
-     * has there.
+     * Returns an exclusive upper bound for the changelog keys in a range. A key that is a prefix of
+     * {@code to} sorts after it if the first byte of its time is greater than the next byte of
+     * {@code to}.
      */
     private byte[] high(@Nullable Bytes from, Bytes to, long latest) {
         byte[] key = to.get();
@@ -132,7 +134,7 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
         return join(key, latest, (byte) 0xff);
     }
 
-    /** Returns the length of the shortest prefix of the greatest key that is in the range. */
+    /** Returns the length of the shortest prefix of {@code to} that is in the range. */
     private static int shortestPrefix(@Nullable Bytes from, byte[] to) {
         if (from == null) {
             return 0;
@@ -141,7 +143,7 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
         return common < 0 ? to.length : Math.min(common + 1, from.get().length);
     }
 
-    /** Returns a key, a time, and a rest of equal bytes. */
+    /** Concatenates a key and a time, and fills the remaining suffix with {@code rest}. */
     private byte[] join(byte[] key, long time, byte rest) {
         byte[] joined = Arrays.copyOf(key, key.length + suffixBytes);
         ByteBuffer.wrap(joined).putLong(key.length, time);

@@ -16,7 +16,10 @@ import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.internals.WithRetentionPeriod;
 import org.jspecify.annotations.Nullable;
 
-/** What stores of windows and of sessions have in common: their entries expire. */
+/**
+ * The base class of window and session stores: time-sliced storage, expiry, and reads in key or
+ * time order.
+ */
 abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod {
 
     final TimedKeys keys;
@@ -39,7 +42,7 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
         this.index = settings.isReadByTime() ? new TimeIndex(keys) : null;
     }
 
-    /** Makes a view. */
+    /** Creates a read-only view. */
     TimedStore(TimedStore store, IsolationLevel level) {
         super(store, level);
         this.keys = store.keys;
@@ -47,7 +50,10 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
         this.index = store.index;
     }
 
-    /** Stores a value, or removes the key if it is null. Drops it if its slice has expired. */
+    /**
+     * Stores a value, or removes the key if the value is null. Drops the write if its slice has
+     * expired.
+     */
     final void store(byte[] changelogKey, byte @Nullable [] value) {
         long timestamp = keys.timeOf(changelogKey);
         time.observe(timestamp);
@@ -92,10 +98,10 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
     }
 
     /**
-     * Which entries a read wants. All bounds are inclusive.
+     * The key and time bounds of a read, all inclusive.
      *
-     * @param from the least key, or null
-     * @param to the greatest key, or null
+     * @param from the smallest key, or null
+     * @param to the largest key, or null
      * @param earliest the earliest time, 0 or more
      * @param latest the latest time
      */
@@ -104,7 +110,7 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
     /**
      * Returns a selection ordered by slice, key and time, as Kafka's key-ordered caches expect.
      *
-     * @param convert turns a stored key into one of the iterator, or into null to leave it out
+     * @param convert converts a stored key to the iterator's key, or returns null to skip it
      */
     final <K> Entries.Source<K> byKey(
             Selection wanted, boolean isForward, Function<byte[], @Nullable K> convert) {
@@ -132,8 +138,8 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
     }
 
     /**
-     * Returns all keys of some times in the order of {@link #byKey}. If the times are fewer than
-     * those of a slice, the index finds them without a scan of the slice.
+     * Returns all entries of a time range in the order of {@link #byKey}. If the range is shorter
+     * than a slice, the time index, if any, finds them without a scan of the slice.
      */
     final <K> Entries.Source<K> timesByKey(
             long earliest, long latest, boolean isForward, Function<byte[], @Nullable K> convert) {
@@ -178,7 +184,10 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
         return new Entries.LookUps<>(sorted, key -> entry(storedKeyOf.apply(key), convert));
     }
 
-    /** Returns an entry, or null if it is left out or was removed since its key was read. */
+    /**
+     * Returns an entry, or null if {@code convert} skips it or it was removed since its key was
+     * read.
+     */
     private <K> @Nullable KeyValue<K, byte[]> entry(
             byte[] storedKey, Function<byte[], @Nullable K> convert) {
         K key = convert.apply(storedKey);

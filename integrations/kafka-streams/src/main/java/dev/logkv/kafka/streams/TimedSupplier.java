@@ -2,7 +2,10 @@ package dev.logkv.kafka.streams;
 
 import java.util.Objects;
 
-/** What the suppliers of windows and of sessions have in common: their entries expire. */
+/**
+ * The base class of window and session store suppliers, with their name, retention and value
+ * format.
+ */
 abstract class TimedSupplier {
 
     private final String name;
@@ -19,7 +22,10 @@ abstract class TimedSupplier {
         return retention;
     }
 
-    /** Whether the operator asks for all entries that have closed since it last asked. */
+    /**
+     * Whether the operator fetches newly closed windows by time, so that the store needs a time
+     * index.
+     */
     abstract boolean isReadByTime();
 
     final ValueFormat values() {
@@ -30,7 +36,7 @@ abstract class TimedSupplier {
         return name;
     }
 
-    /** Returns the length of slices, which Kafka's caches have to know. */
+    /** Returns the slice length, which Kafka's caches use as their segment interval. */
     public final long segmentIntervalMs() {
         return retention.sliceMillis();
     }

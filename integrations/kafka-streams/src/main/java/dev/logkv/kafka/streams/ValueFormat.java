@@ -3,9 +3,9 @@ package dev.logkv.kafka.streams;
 import org.apache.kafka.streams.DslStoreFormat;
 import org.jspecify.annotations.Nullable;
 
-/** What Kafka Streams puts before a value. The names are on disk: never rename. */
+/** The metadata that Kafka Streams prepends to each value. The names are on disk: never rename. */
 enum ValueFormat {
-    /** Nothing. */
+    /** No metadata. */
     PLAIN,
     /** The timestamp of the record. */
     TIMESTAMPED,

@@ -6,24 +6,24 @@ import org.apache.kafka.streams.state.VersionedKeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored keys of versions. They are {@link TimedKeys} whose time is the end of the version, so
- * those lie together that expire together.
+ * The entry encoding of a versioned store. The keys are {@link TimedKeys} whose time is the
+ * version's end (valid-to time), so versions that expire together are adjacent.
  *
  * <pre>
  * rest := 0 for a version, 1 for a deletion; plus 2 for history that ends at Long.MAX_VALUE
  * value of a version := start, 8 bytes | value
  * value of a deleted version := bitwise complement of its start, 8 bytes
- * value of a deletion := nothing
+ * value of a deletion := empty
  * </pre>
  *
- * <p>The latest version has the time Long.MAX_VALUE, so it comes last and does not expire. A
- * deletion ends when it begins: until the next version there is nothing. A deletion that arrives
- * after a later version is a deleted version instead, and expires with its end, as in Kafka's
- * store.
+ * <p>The latest version has the time Long.MAX_VALUE, so it sorts last and does not expire. A
+ * deletion ends at its own timestamp; the key is absent from then until the next version. A
+ * deletion that arrives after a later version is stored as a deleted version instead, and expires
+ * with its end, as in Kafka's store.
  */
 record VersionKeys(TimedKeys keys) {
 
-    /** The end of a version that is still valid: what a put returns for it. */
+    /** The end of a version that is still valid, as {@code put} returns it. */
     static final long LATEST = VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
 
     /** On disk: never renumber. */
@@ -31,7 +31,7 @@ record VersionKeys(TimedKeys keys) {
 
     private static final byte DELETION = 1;
 
-    /** Tells history that ends at Long.MAX_VALUE from the latest version. */
+    /** Distinguishes history that ends at Long.MAX_VALUE from the latest version. */
     private static final byte AT_END_OF_TIME = 2;
 
     static VersionKeys of(Retention retention) {
@@ -70,14 +70,14 @@ record VersionKeys(TimedKeys keys) {
     }
 
     /**
-     * What was valid for a time.
+     * A decoded version and its validity interval.
      *
-     * @param start when it began
-     * @param end when something else took its place; {@link #LATEST} if nothing has
-     * @param value what a row has; empty for a deletion
-     * @param isDeletion whether there was nothing
+     * @param start the valid-from time
+     * @param end the valid-to time; {@link #LATEST} if it has not been superseded
+     * @param value empty for a deletion
+     * @param isDeletion whether the key was absent in this interval
      */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Version(long start, long end, byte[] value, boolean isDeletion) {}
 
     Version version(byte[] storedKey, byte[] row) {

@@ -5,7 +5,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.VersionedBytesStoreSupplier;
 import org.apache.kafka.streams.state.internals.VersionedKeyValueToBytesStoreAdapter;
 
-/** Makes the versioned stores of all tasks. */
+/** Creates a versioned store for each task. */
 record VersionedSupplier(String name, long historyRetentionMs)
         implements VersionedBytesStoreSupplier {
 

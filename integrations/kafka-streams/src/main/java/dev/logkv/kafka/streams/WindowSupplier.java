@@ -6,7 +6,7 @@ import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowStore;
 
-/** Makes the window stores of all tasks. */
+/** Creates a window store for each task. */
 class WindowSupplier extends TimedSupplier implements WindowBytesStoreSupplier {
 
     private final long windowMillis;
@@ -48,7 +48,7 @@ class WindowSupplier extends TimedSupplier implements WindowBytesStoreSupplier {
                 : new WindowSupplier(name, kept, windowMillis, retainDuplicates, order, values);
     }
 
-    /** Kafka Streams looks at the interfaces of a supplier, too. */
+    /** Kafka Streams also checks a supplier for marker interfaces. */
     private static final class WithHeaders extends WindowSupplier
             implements HeadersBytesStoreSupplier {
         WithHeaders(

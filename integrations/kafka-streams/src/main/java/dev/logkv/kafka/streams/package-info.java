@@ -1,7 +1,7 @@
 /**
- * The state stores of Kafka Streams, on LogKV. {@link
- * dev.logkv.kafka.streams.LogKVDslStoreSuppliers} is for the configuration, {@link
- * dev.logkv.kafka.streams.LogKVStores} for single stores.
+ * Kafka Streams state stores backed by LogKV, as a replacement for the RocksDB stores. {@link
+ * dev.logkv.kafka.streams.LogKVDslStoreSuppliers} switches a whole application through its
+ * configuration; {@link dev.logkv.kafka.streams.LogKVStores} creates individual stores.
  */
 @NullMarked
 package dev.logkv.kafka.streams;

@@ -28,7 +28,9 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** After a record from the far future and a restart, stores work and expire in the present. */
+/**
+ * After a far-future record and a restart, stores accept current records and expire them normally.
+ */
 @ParameterizedClass
 @CsvSource({"false, 2000000000000", "true, 2000000000000", "false, 9223372036854775807"})
 class FarFutureTest {
@@ -38,7 +40,7 @@ class FarFutureTest {
     private static final long START = 6_000 * MINUTE;
     private static final long END = START + 200 * MINUTE;
 
-    /** One entry a minute for the retention and a slice of five minutes, and that of the future. */
+    /** One entry a minute for the retention plus a five-minute slice, and the far-future entry. */
     private static final int ENTRIES_MAX = 16 + 1;
 
     @Parameter(0)
@@ -49,7 +51,7 @@ class FarFutureTest {
 
     @TempDir private Path instance;
 
-    /** Writes once a minute, with the future and a restart after the first write. */
+    /** Writes once a minute. A far-future record and a restart follow the first write. */
     private <S extends StateStore> S run(Supplier<S> stores, ObjLongConsumer<S> write) {
         S before = open(stores.get());
         write.accept(before, START);

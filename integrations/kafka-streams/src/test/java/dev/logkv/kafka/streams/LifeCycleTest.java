@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a state store finds when its task comes back, goes away, or was killed. */
+/** The contents of a state store after its task is reopened, removed or killed. */
 class LifeCycleTest {
 
     private static final String[] EXACTLY_ONCE = {"processing.guarantee", "exactly_once_v2"};
@@ -39,7 +39,7 @@ class LifeCycleTest {
 
     private static final long HOUR = 3_600_000;
 
-    /** More than a store keeps in its log when it is closed. */
+    /** Large enough to make the store flush when it closes. */
     private static final byte[] LARGE = new byte[2 << 20];
 
     @TempDir private Path directory;
@@ -92,7 +92,7 @@ class LifeCycleTest {
 
         assertThat(looked).isNotNull().isSameAs(SharedStore.find(crashed));
         assertThat(assigned.get(key("large"))).isEqualTo(LARGE);
-        assigned.put(key("large"), LARGE); // so this was no look
+        assigned.put(key("large"), LARGE); // so this was not a startup probe
         assigned.close();
     }
 
@@ -129,7 +129,7 @@ class LifeCycleTest {
         again.close();
     }
 
-    /** Makes what a killed instance leaves: a log that is long enough to take time. */
+    /** Creates the state that a killed instance leaves: a log that is slow to replay. */
     private void leaveLongLog() throws IOException {
         KeyValueStore<Bytes, byte[]> killed =
                 new TaskFixture(instance, "0_0").open(store("counts"));
@@ -143,7 +143,7 @@ class LifeCycleTest {
         new TaskFixture(crashed, "0_0").open(store("counts")).close();
     }
 
-    /** The operators have forgotten the time, and take the window for open. */
+    /** After a restart the operators have reset stream time, and treat the window as open. */
     @Test
     void windowThatHadExpired_isThereAfterARestart_untilTheTimeGoesOn() {
         WindowStore<Bytes, byte[]> before = new TaskFixture(instance, "0_0").open(windows());
@@ -159,7 +159,7 @@ class LifeCycleTest {
         after.close();
     }
 
-    /** As in Kafka's stores. Else each late record would begin the window anew. */
+    /** As in Kafka's stores. Otherwise each late record would restart the window. */
     @Test
     void windowThatWasRemoved_takesLateRecordsAfterARestart_untilTheTimeGoesOn() {
         WindowStore<Bytes, byte[]> before = new TaskFixture(instance, "0_0").open(windows());
@@ -265,7 +265,7 @@ class LifeCycleTest {
     void offsetsOfAnotherStore_areNotBelieved() {
         KeyValueStore<Bytes, byte[]> store = new TaskFixture(instance, "0_0").open(store("counts"));
 
-        store.commit(Map.of(CHANGELOG, 100L)); // from a file that was there before
+        store.commit(Map.of(CHANGELOG, 100L)); // from a preexisting file
         assertThat(store.committedOffset(CHANGELOG)).isEqualTo(CommitRecord.OFFSET_UNKNOWN);
 
         store.put(key("a"), value("1"));

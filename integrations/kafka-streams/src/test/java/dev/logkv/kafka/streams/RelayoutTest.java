@@ -19,7 +19,7 @@ import org.apache.kafka.streams.state.WindowStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of a state store when a new version of the application wants it otherwise. */
+/** Migration of a state store when a new version of the application changes its layout. */
 class RelayoutTest {
 
     private static final int MANY = 2_500;

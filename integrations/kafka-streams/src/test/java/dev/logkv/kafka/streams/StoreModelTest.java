@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares random operations with a model. Many keys begin with others, or look like times. */
+/**
+ * Compares random operations with a model. Many keys are prefixes of others, or resemble
+ * timestamps.
+ */
 class StoreModelTest {
 
     private static final int OPERATIONS = 4_000;

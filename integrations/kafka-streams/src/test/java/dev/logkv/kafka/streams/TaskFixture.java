@@ -27,7 +27,7 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.test.InternalMockProcessorContext;
 import org.jspecify.annotations.Nullable;
 
-/** One task of an instance of Kafka Streams, as a state store sees it. */
+/** The context of one Kafka Streams task, for testing state stores without a topology. */
 final class TaskFixture {
 
     static final TopicPartition CHANGELOG = new TopicPartition("changelog", 0);
@@ -61,7 +61,7 @@ final class TaskFixture {
         return store;
     }
 
-    /** Says which record of the input is processed. */
+    /** Sets the offset of the input record that is being processed. */
     void process(long offset) {
         context.setRecordContext(
                 new ProcessorRecordContext(0, offset, 0, "input", new RecordHeaders()));
@@ -77,8 +77,8 @@ final class TaskFixture {
     }
 
     /**
-     * Copies the directory of an instance while its stores are open. That is what a crash leaves:
-     * the files as they were at one moment.
+     * Simulates a crash by taking a point-in-time copy of an instance's directory while its stores
+     * are open.
      */
     static Path crash(Path instance, Path copy) {
         try {
@@ -92,8 +92,8 @@ final class TaskFixture {
     }
 
     /**
-     * Copies everything, and returns whether no file came or went meanwhile. Else a manifest may
-     * name one that was not copied.
+     * Copies all files, and returns whether none was created or deleted meanwhile. Otherwise the
+     * manifest may reference a file that was not copied.
      */
     private static boolean isCopied(Path instance, Path copy) throws IOException {
         try {
@@ -109,7 +109,10 @@ final class TaskFixture {
         }
     }
 
-    /** Returns all files, manifests first: what is added to one later is not in the copy then. */
+    /**
+     * Lists all files, manifests first, so that the copy has no edits that are newer than the other
+     * files.
+     */
     private static List<Path> filesIn(Path instance) throws IOException {
         try (Stream<Path> files = Files.walk(instance)) {
             return files.filter(Files::isRegularFile)

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a versioned store knows of the past. */
+/** Timestamped reads, late writes and history retention in the versioned store. */
 class VersionedStoreTest {
 
     private static final int OPERATIONS = 4_000;
@@ -50,7 +50,7 @@ class VersionedStoreTest {
                 .open(new LogKVVersionedStore("store", Retention.ofHistory(history.toMillis())));
     }
 
-    /** The model has each version at its start, with null for a deletion. */
+    /** The model maps each start time to its value, or to null for a deletion. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void store_hasWhatItsModelHas(boolean isTransactional) {
@@ -99,7 +99,7 @@ class VersionedStoreTest {
         return value + " from " + start + end.map(time -> " to " + time).orElse("");
     }
 
-    /** Returns what the model had at a time. The latest version is known for ever. */
+    /** Returns the model's value as of a time. The latest version never expires. */
     private static @Nullable String text(
             NavigableMap<Long, @Nullable String> versions, long time, long earliest) {
         Map.Entry<Long, @Nullable String> version = versions.floorEntry(time);
@@ -181,7 +181,7 @@ class VersionedStoreTest {
         store.close();
     }
 
-    /** The differential test cannot ask this: Kafka's store misses versions that end later. */
+    /** The differential test cannot cover this: Kafka's store misses versions that end later. */
     @Test
     void toTime_isInclusive_andFindsVersionsThatEndLater() {
         LogKVVersionedStore store = open(Duration.ofMinutes(10), /* isTransactional= */ false);

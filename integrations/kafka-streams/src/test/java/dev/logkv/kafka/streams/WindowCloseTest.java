@@ -80,7 +80,7 @@ class WindowCloseTest {
         return callIn(loader, create(loader, kind, isCached));
     }
 
-    // The class is the same as Run, but of another loader.
+    // The class is Run, but from another class loader.
     @SuppressWarnings("unchecked")
     private Callable<List<Long>> create(ClassLoader loader, String kind, boolean isCached)
             throws Exception {

@@ -158,7 +158,7 @@ final class Application implements AutoCloseable {
 
     /**
      * Stops without a commit, as a task does after an error, and starts again. Changelog records
-     * since the last commit are lost. What becomes of the writes depends on the settings.
+     * since the last commit are lost. Whether the store's writes survive depends on the settings.
      */
     void restartUncleanly() {
         restart(

@@ -18,7 +18,10 @@ import org.apache.kafka.streams.state.internals.VersionedKeyValueToBytesStoreAda
 import org.apache.kafka.streams.state.internals.WrappedStateStore;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches what the test driver hides: it commits after every record, and cannot restart. */
+/**
+ * Access to the internals of {@code TopologyTestDriver}, whose public API commits after every
+ * record and cannot restart.
+ */
 final class KafkaInternals {
 
     private KafkaInternals() {}

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Kills an application that counts exactly once, and starts it again. Each count must come once.
- * The application does without the library of RocksDB. Runs a broker on loopback; only with {@code
+ * Kills and restarts an exactly-once counting application, and checks that each count is emitted
+ * once. The application runs without rocksdbjni. Starts a broker on loopback; only with {@code
  * -Pbroker}.
  */
 @Tag("broker")
@@ -69,7 +69,9 @@ class BrokerKillTest {
         }
     }
 
-    /** Returns how many stores with data were opened. None of them begins at offset 0. */
+    /**
+     * Checks that no store with data is restored from offset 0, and returns how many were opened.
+     */
     private static int checkRestores(String output) {
         List<MatchResult> restores =
                 Pattern.compile("restore (\\S+) from (\\d+) to (\\d+)")
@@ -95,7 +97,8 @@ class BrokerKillTest {
 
     private static void produce(String address) throws Exception {
         StringSerializer text = new StringSerializer();
-        long time = System.currentTimeMillis(); // one for all, so that they are in the same window
+        long time =
+                System.currentTimeMillis(); // one timestamp for all, so that they share a window
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(Map.of("bootstrap.servers", address), text, text)) {
             List<Future<?>> sent = new ArrayList<>();

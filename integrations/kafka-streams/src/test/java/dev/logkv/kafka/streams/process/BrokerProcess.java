@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Runs a program of Kafka until the process that started this one is gone. The programs are only on
- * the class path with {@code -Pbroker}.
+ * Runs a Kafka broker or tool until the parent process exits. These are only on the class path with
+ * {@code -Pbroker}.
  */
 final class BrokerProcess {
 
@@ -32,7 +32,7 @@ final class BrokerProcess {
         }
     }
 
-    /** Returns an address on loopback where nothing listens. */
+    /** Returns an unused loopback address. */
     static String freeAddress() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "127.0.0.1:" + socket.getLocalPort();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A JVM that ends with the one that started it, at the latest. */
+/** A child JVM that exits when it is closed or its parent exits. */
 final class ChildProcess implements AutoCloseable {
 
     private final Process process;
@@ -21,13 +21,13 @@ final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * @param log what it prints
+     * @param log the file that receives its output
      */
     static ChildProcess start(Path log, Class<?> program, String... arguments) {
         return start(log, System.getProperty("java.class.path"), program, arguments);
     }
 
-    /** Starts a program without the libraries whose names contain a text. */
+    /** Starts a program without the class path entries whose names contain a given string. */
     static ChildProcess startWithout(
             String library, Path log, Class<?> program, String... arguments) {
         String classPath =

@@ -54,8 +54,8 @@ final class CountingApplication {
     }
 
     /**
-     * Runs a topology exactly once, until the process is killed. Prints its states, and what is
-     * restored.
+     * Runs a topology with exactly-once processing until the process is killed. Prints its state
+     * changes and restores.
      */
     static void run(Topology topology, Map<String, Object> ownSettings) {
         ChildProcess.endWithParent();
@@ -71,7 +71,7 @@ final class CountingApplication {
                         Serdes.StringSerde.class,
                         StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG,
                         Serdes.StringSerde.class));
-        // A killed instance should be missed soon.
+        // So that the broker detects a killed instance quickly.
         settings.put("session.timeout.ms", 2_000);
         settings.put("heartbeat.interval.ms", 500);
         settings.put("num.stream.threads", 2);

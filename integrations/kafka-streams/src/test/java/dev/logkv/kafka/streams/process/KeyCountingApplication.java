@@ -43,7 +43,7 @@ final class KeyCountingApplication {
                         stores.isTransactional));
     }
 
-    /** What the counts are kept in. */
+    /** The kinds of state store that can hold the counts. */
     enum Stores {
         LOGKV("LogKV, transactional", LogKVDslStoreSuppliers.class, true),
         ROCKSDB("RocksDB", RocksDBDslStoreSuppliers.class, false),

@@ -26,8 +26,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link KeyCountingApplication} that is killed and started again, with the records that it
- * counts. Checks that each count comes once, in its order. For one thread.
+ * Feeds, kills and restarts a {@link KeyCountingApplication}. Checks that each count is emitted
+ * once and in order. Not thread-safe.
  */
 final class KilledApplication implements AutoCloseable {
 
@@ -53,7 +53,7 @@ final class KilledApplication implements AutoCloseable {
     /** The partitions that have counted a record which was written since the last start. */
     private final Set<Integer> countingPartitions = new HashSet<>();
 
-    /** Makes the topics. The application does not run yet. */
+    /** Creates the topics, without starting the application. */
     KilledApplication(Path directory, String address, Stores stores, int keys) throws Exception {
         this.directory = directory;
         this.address = address;
@@ -111,7 +111,7 @@ final class KilledApplication implements AutoCloseable {
         return restart;
     }
 
-    /** Writes each key once, and returns when all that was ever written is counted. */
+    /** Writes each key once, and waits until all records so far are counted. */
     void countEachKey() {
         for (int key = 0; key < counts.length; key++) {
             writeKey(key);
@@ -121,7 +121,7 @@ final class KilledApplication implements AutoCloseable {
         }
     }
 
-    /** Writes for some seconds, and kills the application before all of that is counted. */
+    /** Writes for some seconds, and kills the application before it has counted all records. */
     void kill() {
         long end = written + RECORDS_BEFORE_KILL;
         while (written < end) {
@@ -159,7 +159,7 @@ final class KilledApplication implements AutoCloseable {
     }
 
     private void writeKey(int key) {
-        // If it fails, its count does not come.
+        // A failed send shows up as a missing count.
         Future<?> unused =
                 producer.send(
                         new ProducerRecord<>(stores.name() + "-input", Integer.toString(key), ""));

@@ -17,9 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares how long a killed application takes until it counts again, with the stores of LogKV and
- * with those that Kafka Streams has on RocksDB. Prints the figures. Runs a broker on loopback; only
- * with {@code -Pbroker}.
+ * Measures the time from restart to first result after a kill, for LogKV and for Kafka's RocksDB
+ * stores, and prints it. Starts a broker on loopback; only with {@code -Pbroker}.
  */
 @Tag("broker")
 class RestartComparisonTest {
@@ -30,9 +29,8 @@ class RestartComparisonTest {
     @TempDir private Path directory;
 
     /**
-     * Each application counts all keys between two kills, so that a lost count is noticed. One runs
-     * at a time. While the others have their turns, the broker notices that the killed instance is
-     * gone.
+     * Each application counts all keys between two kills, so that a lost count is noticed. They
+     * take turns, which gives the broker time to detect the killed instance.
      */
     @Test
     @Timeout(value = 40, unit = TimeUnit.MINUTES)

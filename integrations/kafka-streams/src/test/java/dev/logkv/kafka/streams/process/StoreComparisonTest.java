@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the stores of 50 partitions with those that Kafka Streams has on RocksDB, each in a JVM
- * of its own. Prints the figures; only with {@code -Pbroker}.
+ * Measures throughput and memory for 50 partitions on LogKV and on Kafka's RocksDB stores, each in
+ * its own JVM, and prints them. Only with {@code -Pbroker}.
  */
 @Tag("broker")
 class StoreComparisonTest {
@@ -26,7 +26,7 @@ class StoreComparisonTest {
         assertThat(log.getFirst()).startsWith("entries ").isEqualTo(rocks.getFirst());
     }
 
-    /** Returns the lines about the entries and about the figures. */
+    /** Returns the output lines with the entries' checksum and the measurements. */
     private List<String> run(String kind) throws Exception {
         Path output = directory.resolve(kind + ".log");
         try (ChildProcess load =

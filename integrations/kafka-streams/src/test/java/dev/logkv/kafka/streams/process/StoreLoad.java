@@ -23,8 +23,8 @@ import org.apache.kafka.streams.state.Stores;
 import org.apache.kafka.test.InternalMockProcessorContext;
 
 /**
- * Uses the stores of many partitions as aggregations do: reads a value, and writes the next one.
- * Prints how fast that was, what memory it took, and a sum over all entries.
+ * A read-modify-write workload on the stores of many partitions, like that of an aggregation.
+ * Prints the throughput, the memory usage and a checksum of all entries.
  */
 final class StoreLoad {
 
@@ -52,7 +52,7 @@ final class StoreLoad {
         double updates = update(stores);
         double entries = 0;
         for (int round = 0; round < SCANS; round++) {
-            entries = scan(stores); // the last one counts, when the code is compiled
+            entries = scan(stores); // only the last round counts, after JIT warm-up
         }
         System.out.printf(
                 Locale.ROOT,
@@ -118,7 +118,7 @@ final class StoreLoad {
         return (System.nanoTime() - start) / 1e9;
     }
 
-    /** Returns the memory of this process without the pages of files, which can be read again. */
+    /** Returns the memory of this process, excluding file-backed pages. */
     private static long memoryBytes() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/status")).stream()
                 .filter(line -> line.startsWith("RssAnon:"))

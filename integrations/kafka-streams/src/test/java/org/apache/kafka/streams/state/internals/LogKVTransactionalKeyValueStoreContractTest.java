@@ -1,8 +1,6 @@
 package org.apache.kafka.streams.state.internals;
 
-/**
- * Runs Kafka's tests of key-value stores on one that keeps writes back until they are committed.
- */
+/** Runs Kafka's tests of key-value stores on a transactional store. */
 class LogKVTransactionalKeyValueStoreContractTest extends LogKVKeyValueStoreContractTest {
 
     @Override

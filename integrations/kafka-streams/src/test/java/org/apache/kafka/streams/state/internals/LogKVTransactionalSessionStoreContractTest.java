@@ -1,6 +1,6 @@
 package org.apache.kafka.streams.state.internals;
 
-/** Runs Kafka's tests of session stores on one that keeps writes back until they are committed. */
+/** Runs Kafka's tests of session stores on a transactional store. */
 class LogKVTransactionalSessionStoreContractTest extends LogKVSessionStoreContractTest {
 
     @Override

@@ -28,7 +28,7 @@ class LogKVVersionedStoreContractTest extends RocksDBVersionedStoreTest {
         replaced.close();
     }
 
-    /** Not a test here: it is about a file that earlier versions of Kafka's own store have left. */
+    /** Disabled: it tests a file left by earlier versions of Kafka's own store. */
     @Override
     public void shouldMigrateExistingPositionFromFile() {}
 }
