@@ -15,7 +15,7 @@
     <description>The logkv command as an archive and as a Debian package.</description>
 
     <properties>
-        <!-- Nobody depends on it. -->
+        <!-- Not published to Maven repositories. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -37,7 +37,7 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
                     <compilerArgs combine.children="append">
-                        <!-- The jar of the command names those that are beside it when it is installed. -->
+                        <!-- The CLI jar's Class-Path lists jars that are only next to it once installed. -->
                         <arg>-Xlint:-path</arg>
                     </compilerArgs>
                 </configuration>

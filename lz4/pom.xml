@@ -12,14 +12,14 @@
 
     <artifactId>logkv-lz4</artifactId>
     <name>LogKV LZ4</name>
-    <description>Compresses the blocks of tables with LZ4, in pure Java.</description>
+    <description>LZ4 compression for LogKV's table blocks, in pure Java.</description>
 
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- Its native library and its instances with Unsafe are never loaded. -->
+        <!-- Its JNI and Unsafe implementations are never loaded. -->
         <dependency>
             <groupId>at.yawk.lz4</groupId>
             <artifactId>lz4-java</artifactId>
@@ -30,4 +30,16 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <forkCount>1</forkCount>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
 </project>

@@ -13,12 +13,16 @@
 
     <artifactId>logkv-jcache</artifactId>
     <name>LogKV for JCache</name>
-    <description>Caches of JCache (JSR 107) that outlive the process, on LogKV.</description>
+    <description>A JCache (JSR 107) provider with persistent caches, backed by LogKV.</description>
 
     <properties>
         <jcache.version>1.1.1</jcache.version>
         <junit4.version>4.13.2</junit4.version>
         <hamcrest1.version>1.3</hamcrest1.version>
+        <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
+        <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
+        <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     </properties>
 
     <dependencies>
@@ -32,7 +36,7 @@
             <version>${jcache.version}</version>
         </dependency>
 
-        <!-- The conformance tests of the specification, and what they want. -->
+        <!-- The specification's TCK and its dependencies. -->
         <dependency>
             <groupId>javax.cache</groupId>
             <artifactId>cache-tests</artifactId>
@@ -72,26 +76,26 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <systemPropertyVariables>
-                        <!-- Where the conformance tests' own server listens. -->
+                        <!-- The address of the TCK's test server. -->
                         <org.jsr107.tck.support.server.address>127.0.0.1</org.jsr107.tck.support.server.address>
-                        <!-- What they unwrap. -->
+                        <!-- The classes that the TCK passes to unwrap. -->
                         <javax.cache.CacheManager>dev.logkv.LogKV</javax.cache.CacheManager>
                         <javax.cache.Cache>dev.logkv.Bucket</javax.cache.Cache>
                         <javax.cache.Cache.Entry>dev.logkv.jcache.CacheEntry</javax.cache.Cache.Entry>
+                        <!-- The TCK needs JUnit 4; do not log that its engine is deprecated. -->
+                        <junit.vintage.discovery.issue.reporting.enabled>false</junit.vintage.discovery.issue.reporting.enabled>
                     </systemPropertyVariables>
                 </configuration>
                 <executions>
                     <execution>
                         <id>default-test</id>
                         <configuration>
-                            <!-- The conformance tests mostly wait for answers from their own server. -->
-                            <forkCount>3</forkCount>
-                            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                            <forkCount>1</forkCount>
                             <dependenciesToScan>
                                 <dependency>javax.cache:cache-tests</dependency>
                             </dependenciesToScan>
                             <excludes>
-                                <!-- Annotations are the matter of a container, such as Spring. -->
+                                <!-- Annotations are implemented by a container, such as Spring. -->
                                 <exclude>org/jsr107/tck/annotation/**</exclude>
                             </excludes>
                         </configuration>
@@ -104,7 +108,7 @@
                 <configuration>
                     <archive>
                         <manifestEntries>
-                            <!-- No module-info: the jar of the API has no name that it could require. -->
+                            <!-- No module-info: the API jar has no module name to require. -->
                             <Automatic-Module-Name>dev.logkv.jcache</Automatic-Module-Name>
                         </manifestEntries>
                     </archive>
@@ -168,6 +172,27 @@
                                 </configuration>
                             </execution>
                         </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- The randomized tests with their large counts. -->
+        <profile>
+            <id>crash</id>
+            <properties>
+                <test.jvm.args/>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <logkv.bound.fills>10</logkv.bound.fills>
+                                <logkv.bound.changes>3000</logkv.bound.changes>
+                            </systemPropertyVariables>
+                        </configuration>
                     </plugin>
                 </plugins>
             </build>

@@ -13,7 +13,7 @@
 
     <artifactId>logkv-kafka-streams</artifactId>
     <name>LogKV for Kafka Streams</name>
-    <description>The state stores of Kafka Streams, on LogKV.</description>
+    <description>Kafka Streams state stores backed by LogKV.</description>
 
     <properties>
         <kafka.version>4.4.0</kafka.version>
@@ -23,8 +23,12 @@
         <hamcrest.version>3.0</hamcrest.version>
         <!-- Tests that need a broker; see the profile of that name. -->
         <excluded.groups>broker</excluded.groups>
-        <!-- Mockito changes classes of the running JVM. -->
-        <test.jvm.args>-XX:+EnableDynamicAgentLoading</test.jvm.args>
+        <!-- Mockito attaches an agent to the running JVM. -->
+        <mockito.jvm.args>-XX:+EnableDynamicAgentLoading</mockito.jvm.args>
+        <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
+        <test.jvm.args>${mockito.jvm.args} -XX:TieredStopAtLevel=1</test.jvm.args>
+        <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     </properties>
 
     <dependencies>
@@ -32,7 +36,7 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- The application has it, in the version that it wants. -->
+        <!-- The application chooses the version. -->
         <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka-streams</artifactId>
@@ -40,7 +44,7 @@
             <scope>provided</scope>
         </dependency>
 
-        <!-- Kafka's own tests of state stores, and what they want. -->
+        <!-- Kafka's own state store tests and their dependencies. -->
         <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka-streams</artifactId>
@@ -107,6 +111,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <excludedGroups>${excluded.groups}</excludedGroups>
+                    <forkCount>1</forkCount>
                 </configuration>
             </plugin>
             <plugin>
@@ -115,7 +120,7 @@
                 <configuration>
                     <archive>
                         <manifestEntries>
-                            <!-- No module-info: Kafka's jars have no names that it could require. -->
+                            <!-- No module-info: Kafka's jars have no module names to require. -->
                             <Automatic-Module-Name>dev.logkv.kafka.streams</Automatic-Module-Name>
                         </manifestEntries>
                     </archive>
@@ -125,11 +130,14 @@
     </build>
 
     <profiles>
-        <!-- Only the tests with a broker, which takes 43 MB of libraries. -->
+        <!-- Runs only the tests that need a broker, which adds 43 MB of libraries. -->
         <profile>
             <id>broker</id>
             <properties>
                 <excluded.groups/>
+                <test.jvm.args>${mockito.jvm.args}</test.jvm.args>
+                <!-- The comparisons print their results. -->
+                <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
                 <test>Broker*Test</test>
                 <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
             </properties>
@@ -141,6 +149,28 @@
                     <scope>test</scope>
                 </dependency>
             </dependencies>
+        </profile>
+        <!-- The randomized tests with their large counts. -->
+        <profile>
+            <id>crash</id>
+            <properties>
+                <test.jvm.args>${mockito.jvm.args}</test.jvm.args>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <logkv.seeds>10</logkv.seeds>
+                                <logkv.steps>90</logkv.steps>
+                                <logkv.longKeys.operations>400</logkv.longKeys.operations>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
     </profiles>
 </project>

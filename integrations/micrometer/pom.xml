@@ -13,10 +13,14 @@
 
     <artifactId>logkv-micrometer</artifactId>
     <name>LogKV for Micrometer</name>
-    <description>The figures of a store as meters of Micrometer.</description>
+    <description>Publishes the metrics of a LogKV store to Micrometer.</description>
 
     <properties>
         <micrometer.version>1.18.0</micrometer.version>
+        <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
+        <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
+        <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     </properties>
 
     <dependencies>
@@ -24,7 +28,7 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- The application has it, in the version that it wants. -->
+        <!-- The application chooses the version. -->
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-core</artifactId>
@@ -32,4 +36,16 @@
             <scope>provided</scope>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <forkCount>1</forkCount>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
 </project>

@@ -1,4 +1,4 @@
-# Read by the launcher 'logkv' in an installation, in which nothing is ever written.
+# Sourced by the 'logkv' launcher of an installed copy. It never writes to the installation directory.
 # shellcheck shell=sh disable=SC2034,SC2154 # variables are shared with the launcher
 
 root=${here%/*}
@@ -11,11 +11,11 @@ case ${XDG_CACHE_HOME:-} in
 *) state=${HOME:-/nonexistent}/.cache/logkv/${project.version} ;;
 esac
 [ -d "$state" ] || (umask 077 && mkdir -p "$state") 2>/dev/null || :
-# Of this user alone: whoever can write there chooses the JVM.
+# Must be owned by this user, since write access to it controls which JVM runs.
 { [ -O "$state" ] && [ -w "$state" ]; } || state=
 
-# The second start makes the caches, which takes a few seconds. A single one, as in a container, does
-# not wait for them. They fit one JVM, so a new one has them made again. What fails is not repeated.
+# Builds the startup caches on the second run, so that a single run, as in a container, does not wait a few
+# seconds for them. They are specific to one JVM and are rebuilt when it changes. A failure is not retried.
 prepare() {
     [ -n "$state" ] && [ -n "$found_for" ] || return 0
     jvm=
@@ -26,7 +26,7 @@ prepare() {
     done 2>/dev/null <"$JAVA_HOME/release" || :
     IFS= read -r made_for 2>/dev/null <"$state/launcher.jvm" || made_for=none
     if [ "$made_for" != "$jvm" ] && printf '%s\n' "$jvm" 2>/dev/null >"$state/launcher.jvm"; then
-        [ ! -t 2 ] || echo "logkv: making caches, so that later commands start sooner ..." >&2
+        [ ! -t 2 ] || echo "logkv: building caches to speed up later commands ..." >&2
         make_caches >/dev/null 2>&1 </dev/null || :
     fi
 }

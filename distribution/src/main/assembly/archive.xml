@@ -3,7 +3,7 @@
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
     <id>archive</id>
     <formats>
-        <!-- The directory is what the Debian package is made of. -->
+        <!-- The Debian package is built from this directory. -->
         <format>dir</format>
         <format>tar.gz</format>
     </formats>

@@ -27,7 +27,7 @@ final class ManPage {
     String text() {
         var page = new StringBuilder();
         page.append(".TH LOGKV 1 \"%s\" \"LogKV %s\" \"User Commands\"\n".formatted(date, version));
-        page.append(".SH NAME\nlogkv \\- create, read, copy, verify and repair stores of LogKV\n");
+        page.append(".SH NAME\nlogkv \\- create, read, copy, verify and repair LogKV stores\n");
         page.append(".SH SYNOPSIS\n.B logkv\n.I COMMAND\n[\\fIARGUMENT\\fR...]\n");
         page.append(".SH DESCRIPTION\n");
         appendHelp(page, command);
@@ -43,17 +43,17 @@ final class ManPage {
                 .SH ENVIRONMENT
                 .TP
                 .B JAVA_HOME
-                The Java runtime to use, if it is version 25 or newer. Without it, one is looked for.
+                The Java runtime to use, if it is version 25 or newer. If it is not set, logkv searches for one.
                 .TP
                 .B LOGKV_DEBUG
-                With the value 1, errors have a stack trace.
+                If 1, errors are printed with a stack trace.
                 .TP
                 .B NO_COLOR
-                If set, nothing is printed in colours.
+                If set, output is not coloured.
                 .SH FILES
                 .TP
                 .I ~/.cache/logkv
-                Caches that let commands start sooner. They may be deleted.
+                Caches that speed up startup. They are safe to delete.
                 """);
         return page.toString();
     }

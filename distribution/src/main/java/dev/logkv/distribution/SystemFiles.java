@@ -37,7 +37,7 @@ final class SystemFiles {
 
         int exitCode = logkv.execute("completion");
         if (exitCode != 0) {
-            throw new IllegalStateException("'logkv completion' ended with " + exitCode);
+            throw new IllegalStateException("'logkv completion' exited with code " + exitCode);
         }
         Files.write(target.resolve("logkv"), out.toByteArray());
 

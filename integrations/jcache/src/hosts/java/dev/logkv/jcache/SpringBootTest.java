@@ -125,7 +125,7 @@ class SpringBootTest {
             assertThat(warnings.lines())
                     .singleElement()
                     .asString()
-                    .contains("Product has other fields");
+                    .contains("Product has different fields");
             awaitAtMostTwiceTheBound(caches);
 
             int before = products.computed();

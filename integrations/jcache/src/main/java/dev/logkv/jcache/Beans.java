@@ -50,7 +50,8 @@ final class Beans {
         } catch (InstanceNotFoundException e) {
             // Already unregistered by other code.
         } catch (JMException e) {
-            throw new CacheException("cannot register the management of " + cache.getName(), e);
+            throw new CacheException(
+                    "cannot register or unregister an MBean of the cache " + cache.getName(), e);
         }
     }
 

@@ -80,7 +80,8 @@ final class BulkChanges<K, V> {
         if (external.isWriteThrough() || !entries.listeners().isEmpty()) {
             unreadableKeys.log(
                     cause.getMessage()
-                            + "; such entries are removed without telling the writer or listeners");
+                            + "; such entries are removed without notifying the writer or"
+                            + " listeners");
         }
     }
 

@@ -27,6 +27,6 @@ record CacheEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
                 return type.cast(object);
             }
         }
-        throw new IllegalArgumentException("there is no " + type.getName() + " in here");
+        throw new IllegalArgumentException("cannot unwrap to " + type.getName());
     }
 }

@@ -29,7 +29,7 @@ record CheckedCodec<T>(String cache, String kind, Class<T> type, Codec<T> codec)
         requireNonNull(object, kind);
         if (!type.isInstance(object)) {
             throw new ClassCastException(
-                    "the cache %s takes no %s of %s, only of %s"
+                    "the cache %s cannot accept a %s of type %s; expected %s"
                             .formatted(cache, kind, object.getClass().getName(), type.getName()));
         }
     }
@@ -59,7 +59,7 @@ record CheckedCodec<T>(String cache, String kind, Class<T> type, Codec<T> codec)
         }
         if (!type.isInstance(object)) {
             throw new Unreadable(
-                    "the cache %s has %ss of %s, not of %s"
+                    "the cache %s has %ss of type %s; expected %s"
                             .formatted(cache, kind, object.getClass().getName(), type.getName()),
                     null);
         }

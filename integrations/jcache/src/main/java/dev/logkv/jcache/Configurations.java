@@ -69,7 +69,7 @@ final class Configurations {
         return change ->
                 warning.log(
                         ("the cache %s returns an entry although %s; new fields are null or 0"
-                                        + " (%s=miss makes such an entry a miss)")
+                                        + " (%s=miss treats such entries as misses)")
                                 .formatted(cache, change, LogKVCachingProvider.UNREADABLE));
     }
 }

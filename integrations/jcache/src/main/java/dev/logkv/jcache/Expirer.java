@@ -55,7 +55,7 @@ final class Expirer {
         } catch (IllegalStateException e) {
             LOG.log(System.Logger.Level.DEBUG, "the cache was closed or destroyed", e);
         } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot look for expired entries", e);
+            LOG.log(System.Logger.Level.WARNING, "cannot scan for expired entries", e);
         }
     }
 
@@ -63,7 +63,10 @@ final class Expirer {
         try {
             entries.expire(line);
         } catch (CacheException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot expire an entry, or tell so", e);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot expire an entry or notify its listeners",
+                    e);
         }
     }
 }

@@ -46,7 +46,8 @@ final class KeyEquality {
         if (isSampled && compare(key, encoded) == Outcome.DIFFERENT) {
             warn(
                     key,
-                    "depends on more than serialized content, so different keys can share an entry");
+                    "depends on more than serialized content, so different keys can share an"
+                            + " entry");
         }
         Stored found = Arrays.equals(other, encoded.id()) ? null : content.find(other);
         if (found == null || compare(key, StoredKey.read(other, found.value())) != Outcome.EQUAL) {
@@ -70,13 +71,13 @@ final class KeyEquality {
     boolean matches(Object key, StoredKey stored) {
         Outcome outcome = compare(key, stored);
         if (outcome == Outcome.DIFFERENT) {
-            warn(key, "tells apart keys with equal fields, which then replace each other");
+            warn(key, "distinguishes keys with equal fields, which then replace each other");
         } else if (outcome == Outcome.UNKNOWN) {
             warn(
                     key,
                     "cannot be called on a deserialized copy, so equal keys can miss (does "
                             + LogKVCachingProvider.SERIAL_FILTER
-                            + " admit them?)");
+                            + " allow them?)");
         }
         return outcome == Outcome.EQUAL;
     }
@@ -104,7 +105,8 @@ final class KeyEquality {
     private void warn(Object key, String problem) {
         if (!Hibernate.owns(key.getClass())) {
             warning.log(
-                    ("the cache %s has keys of %s, whose equals %s: use an id as the key, or give"
+                    ("the cache %s has keys of type %s, whose equals %s: use an id as the key,"
+                                    + " or give"
                                     + " the cache a key codec with LogKVConfiguration")
                             .formatted(content.bucket().name(), key.getClass().getName(), problem));
         }

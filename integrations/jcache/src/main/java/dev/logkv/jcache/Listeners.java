@@ -120,7 +120,7 @@ final class Listeners<K, V> {
         try {
             worker.execute(() -> tellNow(registration, event));
         } catch (RejectedExecutionException e) {
-            LOG.log(System.Logger.Level.DEBUG, "the cache was closed meanwhile", e);
+            LOG.log(System.Logger.Level.DEBUG, "dropped an event because the cache is closed", e);
         }
     }
 

@@ -83,11 +83,13 @@ final class LogKVCacheManager implements CacheManager {
         requireNonNull(configuration, "configuration");
         Content.checkName(cacheName);
         if (caches.containsKey(cacheName)) {
-            throw new CacheException("there is a cache " + cacheName + " already");
+            throw new CacheException("the cache " + cacheName + " already exists");
         }
         if (!configuration.isStoreByValue()) {
             throw new UnsupportedOperationException(
-                    "the cache " + cacheName + " cannot store by reference: setStoreByValue(true)");
+                    "the cache "
+                            + cacheName
+                            + " cannot store by reference: use setStoreByValue(true)");
         }
         Settings.OfCache own = settings.of(cacheName);
         LogKVCache<K, V> cache =
@@ -130,9 +132,9 @@ final class LogKVCacheManager implements CacheManager {
                             + cache
                             + " has "
                             + what
-                            + " of "
+                            + " of type "
                             + configured.getName()
-                            + ", not of "
+                            + ", not "
                             + wanted.getName());
         }
     }

@@ -60,7 +60,8 @@ record Serialization(
         } catch (NotSerializableException e) {
             throw new IllegalArgumentException(
                     e.getMessage()
-                            + " is not Serializable: let it be, or give the cache a codec with"
+                            + " is not Serializable: make it Serializable, or give the cache a"
+                            + " codec with"
                             + " LogKVConfiguration",
                     e);
         } catch (IOException e) {
@@ -76,7 +77,7 @@ record Serialization(
         Class<?> changed = ChangedClasses.find(classes);
         if (changed != null) {
             onChangedClass.accept(
-                    "its class has changed: " + changed.getName() + " has other fields now");
+                    "its class has changed: " + changed.getName() + " has different fields now");
         }
         return object;
     }
@@ -86,13 +87,13 @@ record Serialization(
         try (ObjectInputStream in = new Input(bytes, classes, rejected)) {
             return in.readObject();
         } catch (ClassNotFoundException e) {
-            throw new IllegalArgumentException("there is no class " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot find the class " + e.getMessage(), e);
         } catch (InvalidClassException e) {
             throw new IllegalArgumentException(
                     rejected.isEmpty()
                             ? "its class has changed: " + e.getMessage()
                             : LogKVCachingProvider.SERIAL_FILTER
-                                    + " or jdk.serialFilter does not admit it: "
+                                    + " or jdk.serialFilter rejects it: "
                                     + rejected.getFirst(),
                     e);
         } catch (IOException | RuntimeException e) {

@@ -21,7 +21,7 @@ final class SettingValues {
 
     /** Parses {@code 268435456} or {@code 256MB}. Units are powers of 1,024, as in Spring. */
     static long bytes(String text) {
-        String expected = "it takes a number of bytes, as 268435456 or 256MB";
+        String expected = "must be a number of bytes, such as 268435456 or 256MB";
         Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
         if (!size.matches()) {
             throw new IllegalArgumentException(expected);
@@ -38,7 +38,7 @@ final class SettingValues {
     static long bound(String text) {
         long bytes = text.equalsIgnoreCase("none") ? Long.MAX_VALUE : bytes(text);
         if (bytes < BOUND_MIN) {
-            throw new IllegalArgumentException("it must be at least 1MB, or none");
+            throw new IllegalArgumentException("must be at least 1MB, or none");
         }
         return bytes;
     }
@@ -48,7 +48,8 @@ final class SettingValues {
         if (text.equalsIgnoreCase("none")) {
             return null;
         }
-        String expected = "it takes a positive time, as 500ms, 30s, 10m, 2h, 7d or PT10M, or none";
+        String expected =
+                "must be a positive duration, such as 500ms, 30s, 10m, 2h, 7d or PT10M, or none";
         Matcher time = TIME.matcher(text);
         try {
             Duration duration =
@@ -81,7 +82,7 @@ final class SettingValues {
     static String version(String text) {
         if (text.isEmpty() || text.matches(".*\\$\\{.*|@.*@")) {
             throw new IllegalArgumentException(
-                    "it takes text that changes with each release; placeholders are not expanded");
+                    "must be text that changes with each release; placeholders are not expanded");
         }
         return text;
     }
@@ -89,7 +90,7 @@ final class SettingValues {
     /** Parses a choice between two words. */
     static boolean isFirst(String text, String first, String second) {
         if (!text.equalsIgnoreCase(first) && !text.equalsIgnoreCase(second)) {
-            throw new IllegalArgumentException("it takes " + first + " or " + second);
+            throw new IllegalArgumentException("must be " + first + " or " + second);
         }
         return text.equalsIgnoreCase(first);
     }

@@ -79,7 +79,8 @@ final class Settings {
         add(properties);
         for (String name : ofUri.keySet()) {
             if (!isKnown(name)) {
-                throw new CacheException(name + " is not a setting: there are " + names());
+                throw new CacheException(
+                        name + " is not a setting; the known settings are " + names());
             }
         }
         values.putAll(ofUri);
@@ -99,8 +100,8 @@ final class Settings {
                 values.put(name, text(name, requireNonNull(value)));
             } else if (name.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
                 Log.warn(
-                        "the property %s of a cache manager has no effect: there are %s"
-                                .formatted(name, names()));
+                        "the property %s of a cache manager has no effect; the known settings"
+                                + " are %s".formatted(name, names()));
             }
         }
     }
@@ -110,8 +111,7 @@ final class Settings {
             case CharSequence _, Number _, Boolean _, Enum<?> _, Duration _ -> value.toString();
             default ->
                     throw new CacheException(
-                            "%s is a %s: it takes text"
-                                    .formatted(name, value.getClass().getName()));
+                            "%s is a %s: must be text".formatted(name, value.getClass().getName()));
         };
     }
 
@@ -151,8 +151,9 @@ final class Settings {
                 .forEach(
                         cache ->
                                 Log.warn(
-                                        "the settings %s%s.* had no effect: the caches were %s"
-                                                .formatted(CACHE_PREFIX, cache, created)));
+                                        "the settings %s%s.* had no effect; the created caches"
+                                                + " were %s"
+                                                        .formatted(CACHE_PREFIX, cache, created)));
     }
 
     Options storeOptions() {

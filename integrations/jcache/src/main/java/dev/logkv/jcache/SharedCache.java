@@ -39,8 +39,8 @@ final class SharedCache {
         if (!found.version().equals(settings.version())) {
             if (openCaches > 0) {
                 throw new CacheException(
-                        ("the cache %s is open in another manager, with another %s or with %s: close"
-                                        + " that first, or use another directory")
+                        ("the cache %s is open in another manager, with a different %s or with"
+                                        + " %s: close it first, or use another directory")
                                 .formatted(
                                         cache,
                                         LogKVCachingProvider.VERSION,

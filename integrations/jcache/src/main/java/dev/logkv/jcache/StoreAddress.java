@@ -81,7 +81,9 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
             return new StoreAddress(null, new TreeMap<>());
         }
         if (uri.getFragment() != null) {
-            throw new IllegalArgumentException("it has a digest in place of its settings");
+            throw new IllegalArgumentException(
+                    "it has a digest in place of its settings; use the original URI with its"
+                            + " query");
         }
         if (JAR_URI.matcher(uri.toString()).matches()) {
             URLConnection connection = uri.toURL().openConnection();
@@ -90,7 +92,7 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
         }
         if (!"file".equalsIgnoreCase(uri.getScheme())) {
             throw new IllegalArgumentException(
-                    "it takes file:///DIRECTORY, as Path.toUri() returns it, a local file"
+                    "must be file:///DIRECTORY, as Path.toUri() returns it, a local file"
                             + " NAME.properties, or "
                             + MEMORY);
         }

@@ -47,7 +47,7 @@ final class Values<V> {
         } catch (Unreadable e) {
             if (!isUnreadableMiss) {
                 throw new CacheException(
-                        e.getMessage() + " (" + MISS + " makes such an entry a miss)",
+                        e.getMessage() + " (" + MISS + " treats such entries as misses)",
                         e.getCause());
             }
             missed.log(e.getMessage() + "; such entries are misses, and are not logged again");

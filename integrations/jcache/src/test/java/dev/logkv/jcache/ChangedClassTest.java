@@ -128,7 +128,7 @@ class ChangedClassTest {
             assertThat(warnings.lines())
                     .singleElement()
                     .asString()
-                    .contains("Shop$Item has other fields", "logkv.unreadable=miss");
+                    .contains("Shop$Item has different fields", "logkv.unreadable=miss");
         }
     }
 
@@ -168,7 +168,7 @@ class ChangedClassTest {
             assertThat(warnings.lines())
                     .singleElement()
                     .asString()
-                    .contains("values of java.lang.String");
+                    .contains("values of type java.lang.String");
         }
     }
 

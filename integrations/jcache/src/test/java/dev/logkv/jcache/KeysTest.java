@@ -239,7 +239,7 @@ class KeysTest {
             assertThat(warnings.lines())
                     .singleElement()
                     .asString()
-                    .contains("Sorting, whose equals tells apart");
+                    .contains("Sorting, whose equals distinguishes");
         }
     }
 

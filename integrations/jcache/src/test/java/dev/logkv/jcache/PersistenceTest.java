@@ -101,8 +101,7 @@ class PersistenceTest {
 
             assertThat(warnings.lines())
                     .containsExactly(
-                            "entries of earlier runs may not be found: the cache prices has keys of"
-                                    + " java.lang.String, not of java.lang.Integer");
+                            "entries of earlier runs may not be found: the cache prices has keys of type java.lang.String; expected java.lang.Integer");
         }
     }
 
@@ -245,14 +244,14 @@ class PersistenceTest {
     void uriThatNamesNoDirectory_isRefused() {
         assertThatThrownBy(() -> provider.getCacheManager(URI.create("caches"), null))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("cannot use the URI caches: it takes file:///DIRECTORY");
+                .hasMessageContaining("cannot use the URI caches: must be file:///DIRECTORY");
     }
 
     @Test
     void badProperty_isRefusedWithItsName() {
         assertThatThrownBy(() -> manager("logkv.memory.bytes", "64 MX"))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("logkv.memory.bytes is 64 MX: it takes a number of bytes");
+                .hasMessageContaining("logkv.memory.bytes is 64 MX: must be a number of bytes");
         assertThatThrownBy(() -> manager("logkv.memory.bytes", "1000"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("memoryBudget of 1,000 bytes");
@@ -273,7 +272,7 @@ class PersistenceTest {
 
             assertThat(warnings.lines())
                     .containsExactly(
-                            "the property logkv.memory of a cache manager has no effect: there are"
+                            "the property logkv.memory of a cache manager has no effect; the known settings are"
                                     + " logkv.memory.bytes, logkv.compression,"
                                     + " logkv.serial.filter, logkv.max.bytes, logkv.expiry, logkv.unreadable, logkv.version, logkv.start.empty, logkv.statistics");
         }

@@ -170,7 +170,7 @@ class SettingsTest {
 
             assertThat(warnings.lines())
                     .containsExactly(
-                            "the settings logkv.cache.oders.* had no effect: the caches were [orders]");
+                            "the settings logkv.cache.oders.* had no effect; the created caches were [orders]");
         }
     }
 
@@ -180,7 +180,7 @@ class SettingsTest {
         cache.put("k", List.of(new Timestamp(0)));
 
         assertThatThrownBy(() -> cache.get("k"))
-                .hasMessageContaining("does not admit it: java.sql.Timestamp");
+                .hasMessageContaining("rejects it: java.sql.Timestamp");
     }
 
     @ParameterizedTest
@@ -191,10 +191,10 @@ class SettingsTest {
         "logkv.max.bytes=10000, at least 1MB",
         "logkv.max.bytes=1.5GB, a number of bytes",
         "logkv.max.bytes=99999999999TB, a number of bytes",
-        "logkv.cache.c.expiry=600, logkv.cache.c.expiry is 600: it takes a positive time",
-        "logkv.expiry=0s, a positive time",
-        "logkv.unreadable=true, it takes miss or fail",
-        "logkv.start.empty=yes, it takes true or false",
+        "logkv.cache.c.expiry=600, logkv.cache.c.expiry is 600: must be a positive duration",
+        "logkv.expiry=0s, a positive duration",
+        "logkv.unreadable=true, must be miss or fail",
+        "logkv.start.empty=yes, must be true or false",
         "logkv.start.empty, has no value",
         "logkv.version=, changes with each release",
         "logkv.version=@project.version@, placeholders are not expanded",
@@ -220,7 +220,7 @@ class SettingsTest {
 
         properties.put("logkv.version", new Object());
         assertThatThrownBy(() -> provider.getCacheManager(directory.toUri(), null, properties))
-                .hasMessage("logkv.version is a java.lang.Object: it takes text");
+                .hasMessage("logkv.version is a java.lang.Object: must be text");
     }
 
     @Test

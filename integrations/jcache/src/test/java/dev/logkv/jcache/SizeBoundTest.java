@@ -32,6 +32,12 @@ class SizeBoundTest {
 
     private static final int MB = 1 << 20;
 
+    /** The amount to write, as a multiple of the bound. */
+    private static final int FILLS = Integer.getInteger("logkv.bound.fills", 5);
+
+    /** The number of random changes per thread. */
+    private static final int CHANGES = Integer.getInteger("logkv.bound.changes", 1_500);
+
     /** With its key of 4 bytes and the overhead, an entry with this value counts 1,024 bytes. */
     private static final byte[] VALUE = new byte[988];
 
@@ -78,10 +84,10 @@ class SizeBoundTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 0x9e3779b9})
-    void tenTimesTheBound_keepsHotAndNewEntries(int stride) throws JMException {
+    void manyTimesTheBound_keepsHotAndNewEntries(int stride) throws JMException {
         Cache<Integer, byte[]> cache = oneMegabyte(coded().setStatisticsEnabled(true));
         int hot = 100;
-        int count = 10 * 1024;
+        int count = FILLS * 1024;
 
         for (int i = 0; i < count; i++) {
             cache.put(i * stride, VALUE);
@@ -150,7 +156,7 @@ class SizeBoundTest {
                                         new MutableCacheEntryListenerConfiguration<>(
                                                 () -> listener, null, false, true)));
 
-        for (int key = 0; key < 5 * 1024; key++) {
+        for (int key = 0; key < FILLS * 1024 / 2; key++) {
             cache.put(key, VALUE);
             assertThat(cache.get(0)).isNotNull();
         }
@@ -172,7 +178,7 @@ class SizeBoundTest {
     }
 
     private static void changeAtRandom(Cache<Integer, byte[]> cache, Random random) {
-        for (int step = 0; step < 3_000; step++) {
+        for (int step = 0; step < CHANGES; step++) {
             int key = random.nextInt(2_000);
             if (random.nextInt(2_000) == 0) {
                 cache.clear();

@@ -115,7 +115,7 @@ class ValuesTest {
 
         assertThatThrownBy(() -> cache.get("ada"))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("there is no class dev.logkv.jcache.ValuesTest$Ordex");
+                .hasMessageContaining("cannot find the class dev.logkv.jcache.ValuesTest$Ordex");
     }
 
     @Test
@@ -159,7 +159,7 @@ class ValuesTest {
         assertThat(cache.get("numbers")).isEqualTo(List.of(4, 11));
         assertThatThrownBy(() -> cache.get("order"))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("logkv.serial.filter or jdk.serialFilter does not admit it");
+                .hasMessageContaining("logkv.serial.filter or jdk.serialFilter rejects it");
     }
 
     @Test
@@ -191,6 +191,6 @@ class ValuesTest {
         assertThatThrownBy(() -> cache.put("one", 1))
                 .isInstanceOf(ClassCastException.class)
                 .hasMessageContaining(
-                        "takes no value of java.lang.Integer, only of java.lang.Long");
+                        "cannot accept a value of type java.lang.Integer; expected java.lang.Long");
     }
 }

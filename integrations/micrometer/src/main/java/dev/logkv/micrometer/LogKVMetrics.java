@@ -131,36 +131,56 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
             for (Cause cause : Cause.values()) {
                 stalls(cause);
             }
-            gauge("logkv.disk", BaseUnits.BYTES, "Size of the store", Stats::diskBytes);
-            gauge("logkv.disk.free", BaseUnits.BYTES, "Free on the device", Stats::freeBytes);
-            gauge("logkv.memory", BaseUnits.BYTES, "Taken by memtables", Stats::indexBytes);
-            gauge("logkv.memory.max", BaseUnits.BYTES, "The memory budget", Stats::memoryBudget);
-            gauge("logkv.unsynced", BaseUnits.BYTES, "Log not synced yet", Stats::unsyncedBytes);
+            gauge("logkv.disk", BaseUnits.BYTES, "Disk space used by the store", Stats::diskBytes);
+            gauge(
+                    "logkv.disk.free",
+                    BaseUnits.BYTES,
+                    "Free space on the store's file system",
+                    Stats::freeBytes);
+            gauge("logkv.memory", BaseUnits.BYTES, "Memory used by memtables", Stats::indexBytes);
+            gauge(
+                    "logkv.memory.max",
+                    BaseUnits.BYTES,
+                    "Memory budget for memtables",
+                    Stats::memoryBudget);
+            gauge(
+                    "logkv.unsynced",
+                    BaseUnits.BYTES,
+                    "Log bytes that are not yet synced",
+                    Stats::unsyncedBytes);
             gauge("logkv.runs", "runs", "Sorted runs that a read may search", LogKVMetrics::runs);
-            gauge("logkv.debt", null, "How far merges are behind", stats -> stats.tree().debt());
+            gauge(
+                    "logkv.debt",
+                    null,
+                    "Flush and compaction backlog; above 0, writes are throttled",
+                    stats -> stats.tree().debt());
             gauge("logkv.snapshots", "snapshots", "Open snapshots", Stats::snapshots);
             gauge("logkv.cursors", "cursors", "Open cursors", Stats::cursors);
-            liveGauge("logkv.writable", null, "1, or 0 after a failure", Figures::writable);
+            liveGauge(
+                    "logkv.writable",
+                    null,
+                    "1 if the store is writable, 0 after a failure",
+                    Figures::writable);
             gauge(
                     "logkv.corrupt",
                     "files",
                     "Files known to be corrupt",
                     stats -> stats.corruptFiles().size());
-            counter("logkv.syncs", "syncs", "Syncs of the log", Stats::syncs);
+            counter("logkv.syncs", "syncs", "Log syncs (fsync)", Stats::syncs);
             counter(
                     "logkv.appended",
                     BaseUnits.BYTES,
-                    "Appended to the log",
+                    "Bytes appended to the log",
                     stats -> stats.tree().appendedBytes());
             counter(
                     "logkv.flushed",
                     BaseUnits.BYTES,
-                    "Written by flushes",
+                    "Bytes written by flushes",
                     stats -> stats.tree().flushedBytes());
             counter(
                     "logkv.merged",
                     BaseUnits.BYTES,
-                    "Written by merges",
+                    "Bytes written by compactions",
                     stats -> stats.tree().mergeWrittenBytes());
             counter(
                     "logkv.task.failures",
@@ -170,7 +190,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
             counter(
                     "logkv.writes.refused",
                     "writes",
-                    "Writes refused by a full or stalled disk",
+                    "Writes rejected because the disk is full or stalled",
                     Stats::refusedWrites);
             return meters;
         }
@@ -184,7 +204,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                                     _ -> latency.apply(figures.latencies()).count(),
                                     _ -> latency.apply(figures.latencies()).totalNanos(),
                                     TimeUnit.NANOSECONDS)
-                            .description("How long a " + operation + " takes")
+                            .description("Latency of " + operation + " operations")
                             .tags(tags)
                             .register(registry));
             for (double phi : PERCENTILES) {
@@ -194,7 +214,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                                         figures,
                                         TimeUnit.NANOSECONDS,
                                         _ -> figures.recent(latency, phi * 100))
-                                .description("In the last minute or two")
+                                .description("Latency percentile over the last one to two minutes")
                                 .tags(tags)
                                 .tag("phi", Double.toString(phi))
                                 .register(registry));
@@ -210,7 +230,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                                     _ -> stalls.apply(figures).count(),
                                     _ -> stalls.apply(figures).totalNanos(),
                                     TimeUnit.NANOSECONDS)
-                            .description("Waits of writers")
+                            .description("Write stalls and other waits of writers, by cause")
                             .tags(tags)
                             .tag("cause", cause.name().toLowerCase(Locale.ROOT))
                             .register(registry));

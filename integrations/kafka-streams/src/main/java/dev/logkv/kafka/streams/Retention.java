@@ -35,7 +35,7 @@ record Retention(long millis, long sliceMillis) {
     /** Converts a duration to milliseconds, and rejects a negative one. */
     static long millis(String name, Duration duration) {
         if (duration.isNegative()) {
-            throw new IllegalArgumentException(name + " of " + duration + ", at least 0");
+            throw new IllegalArgumentException(name + " is " + duration + "; must be at least 0");
         }
         return duration.toMillis();
     }

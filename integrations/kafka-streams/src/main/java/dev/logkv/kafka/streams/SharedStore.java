@@ -198,7 +198,7 @@ final class SharedStore {
                 (path, open) ->
                         open == this && users == 0 && departures == departure ? closed() : open);
         if (failure != null) {
-            LOG.log(System.Logger.Level.WARNING, "Closing the state stores", failure);
+            LOG.log(System.Logger.Level.WARNING, "Cannot close the state stores", failure);
         }
     }
 
@@ -214,7 +214,10 @@ final class SharedStore {
                 store.flush();
             }
         } catch (LogKVException e) {
-            LOG.log(System.Logger.Level.WARNING, "Closing the state stores in " + instance, e);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Cannot flush the state stores before closing them in " + instance,
+                    e);
         }
         try {
             store.close();
@@ -286,7 +289,10 @@ final class SharedStore {
                 store.dropBucket(bucket);
             }
         } catch (IOException | LogKVException | IllegalStateException e) {
-            LOG.log(System.Logger.Level.DEBUG, "Cleaning is tried again in a minute", e);
+            LOG.log(
+                    System.Logger.Level.DEBUG,
+                    "Cannot drop unused buckets; retrying in a minute",
+                    e);
         }
     }
 

@@ -40,7 +40,7 @@ class WindowSupplier extends TimedSupplier implements WindowBytesStoreSupplier {
         long windowMillis = Retention.millis("window", window);
         if (retentionMillis < windowMillis) {
             throw new IllegalArgumentException(
-                    "retention of " + retention + ", at least one window of " + window);
+                    "retention is " + retention + "; must be at least one window (" + window + ")");
         }
         Retention kept = Retention.ofWindows(retentionMillis);
         return values == ValueFormat.HEADERS

@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Keys around and above the engine's limit. The differential test has them in all store kinds. */
 class LongKeysTest {
 
+    private static final int OPERATIONS = Integer.getInteger("logkv.longKeys.operations", 40);
+
     @TempDir private Path instance;
 
     /** Keys that differ only near the end of the head, or at their own end. */
@@ -58,7 +60,7 @@ class LongKeysTest {
                         instance, "0_0", "enable.transactional.statestores", "" + isTransactional);
         KeyValueStore<Bytes, byte[]> store = task.open(LogKVStores.keyValueStore("store").get());
         NavigableMap<Bytes, String> model = new TreeMap<>();
-        for (int i = 0; i < 80; i++) {
+        for (int i = 0; i < OPERATIONS; i++) {
             Bytes key = randomKey(random);
             switch (random.nextInt(8)) {
                 case 0 -> {

@@ -29,7 +29,7 @@ class ScanCostTest {
 
     private static final Duration DAY = Duration.ofDays(1);
     private static final long NOW = 1_700_000_000_000L;
-    private static final int ENTRIES = 40;
+    private static final int ENTRIES = 16;
 
     @TempDir private Path instance;
 

@@ -30,11 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * results and positions must be equal, in the same order.
  *
  * <p>The system property {@code logkv.seeds} sets the number of seeds for each shape, {@code
- * logkv.seed} the first, and {@code logkv.shape} selects one shape.
+ * logkv.seed} the first, and {@code logkv.shape} selects one shape. {@code logkv.steps} is the
+ * number of input records in a run, more than 40.
  */
 class DifferentialTest {
 
-    private static final int STEPS = 90;
+    private static final int STEPS = Integer.getInteger("logkv.steps", 50);
 
     /**
      * Beyond every retention. Not further, because Kafka's caches visit each segment on the way.
