@@ -43,7 +43,8 @@ final class ManPage {
                 .SH ENVIRONMENT
                 .TP
                 .B JAVA_HOME
-                The Java runtime to use, if it is version 25 or newer. If it is not set, logkv searches for one.
+                The Java runtime to use, if it is version 25 or newer.
+                If it is not set, logkv searches for one.
                 .TP
                 .B LOGKV_DEBUG
                 If 1, errors are printed with a stack trace.
