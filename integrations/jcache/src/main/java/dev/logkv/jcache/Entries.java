@@ -84,8 +84,7 @@ record Entries<K, V>(
                 }
             }
         } finally {
-            content.deleteExpired(
-                    id, clock.millis()); // it would never expire without its index entry
+            content.deleteExpired(id, clock.millis()); // or it would outlive its index entry
             content.strike(line);
         }
     }

@@ -156,8 +156,7 @@ final class SizeBound {
         uses.startPass(estimateEntries());
         Entry last = bucket.last();
         if (last == null) {
-            usage = new Usage(); // the counted entries have expired, or were deleted directly in
-            // the bucket
+            usage = new Usage(); // all entries expired or were deleted externally
             return Range.all();
         }
         return Range.to(Range.all().after(last.key()).from());

@@ -176,10 +176,7 @@ class ValuesTest {
 
     @Test
     void typesOfTheConfiguration_areEnforced() {
-        @SuppressWarnings({
-            "unchecked",
-            "rawtypes"
-        }) // an unchecked cast, as a careless caller would make
+        @SuppressWarnings({"unchecked", "rawtypes"}) // simulates a careless caller
         Cache<Object, Object> cache =
                 (Cache)
                         provider.getCacheManager()

@@ -117,7 +117,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
         @SuppressWarnings({
             "UnusedVariable",
             "FieldCanBeLocal"
-        }) // keeps it reachable as long as the meters are
+        }) // reachable as long as the meters are
         private final Registration owner;
 
         Binding(MeterRegistry registry, Figures figures, Registration owner) {

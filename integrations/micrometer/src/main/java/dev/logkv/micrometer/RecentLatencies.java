@@ -60,8 +60,7 @@ final class RecentLatencies {
                     RecentLatencies recent = held.get();
                     try {
                         if (recent != null) {
-                            recent.sample(
-                                    0); // always retained, so no gap exceeds the timer interval
+                            recent.sample(0); // always retained, to bound the gaps
                             schedule(held, timer);
                         }
                     } catch (IllegalStateException closed) {

@@ -88,8 +88,7 @@ final class LogKVVersionedStore extends LogKVStateStore
     public @Nullable VersionedRecord<byte[]> delete(Bytes key, long timestamp) {
         requireNonNull(key, "key");
         if (isTooOld(timestamp)) {
-            time.countDropped(); // as in Kafka's store, a late put advances the position but
-            // this does not
+            time.countDropped(); // leaves the position unchanged, as Kafka's store does
             return null;
         }
         VersionedRecord<byte[]> old = get(key, timestamp);

@@ -97,8 +97,7 @@ class BrokerKillTest {
 
     private static void produce(String address) throws Exception {
         StringSerializer text = new StringSerializer();
-        long time =
-                System.currentTimeMillis(); // one timestamp for all, so that they share a window
+        long time = System.currentTimeMillis(); // shared, so that all are in one window
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(Map.of("bootstrap.servers", address), text, text)) {
             List<Future<?>> sent = new ArrayList<>();
