@@ -23,10 +23,10 @@
         <hamcrest.version>3.0</hamcrest.version>
         <!-- Tests that need a broker; see the profile of that name. -->
         <excluded.groups>broker</excluded.groups>
-        <!-- Mockito attaches an agent to the running JVM. -->
-        <mockito.jvm.args>-XX:+EnableDynamicAgentLoading</mockito.jvm.args>
+        <!-- Mockito attaches an agent, and RocksDB loads a native library. -->
+        <library.jvm.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</library.jvm.args>
         <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
-        <test.jvm.args>${mockito.jvm.args} -XX:TieredStopAtLevel=1</test.jvm.args>
+        <test.jvm.args>${library.jvm.args} -XX:TieredStopAtLevel=1</test.jvm.args>
         <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     </properties>
@@ -135,7 +135,7 @@
             <id>broker</id>
             <properties>
                 <excluded.groups/>
-                <test.jvm.args>${mockito.jvm.args}</test.jvm.args>
+                <test.jvm.args>${library.jvm.args}</test.jvm.args>
                 <!-- The comparisons print their results. -->
                 <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
                 <test>Broker*Test</test>
@@ -154,7 +154,7 @@
         <profile>
             <id>crash</id>
             <properties>
-                <test.jvm.args>${mockito.jvm.args}</test.jvm.args>
+                <test.jvm.args>${library.jvm.args}</test.jvm.args>
             </properties>
             <build>
                 <plugins>

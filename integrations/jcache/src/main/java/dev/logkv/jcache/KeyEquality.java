@@ -106,8 +106,7 @@ final class KeyEquality {
         if (!Hibernate.owns(key.getClass())) {
             warning.log(
                     ("the cache %s has keys of type %s, whose equals %s: use an id as the key,"
-                                    + " or give"
-                                    + " the cache a key codec with LogKVConfiguration")
+                                    + " or give the cache a key codec with LogKVConfiguration")
                             .formatted(content.bucket().name(), key.getClass().getName(), problem));
         }
     }

@@ -100,8 +100,9 @@ final class Settings {
                 values.put(name, text(name, requireNonNull(value)));
             } else if (name.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
                 Log.warn(
-                        "the property %s of a cache manager has no effect; the known settings"
-                                + " are %s".formatted(name, names()));
+                        ("the property %s of a cache manager has no effect; the known settings"
+                                        + " are %s")
+                                .formatted(name, names()));
             }
         }
     }
@@ -151,9 +152,9 @@ final class Settings {
                 .forEach(
                         cache ->
                                 Log.warn(
-                                        "the settings %s%s.* had no effect; the created caches"
-                                                + " were %s"
-                                                        .formatted(CACHE_PREFIX, cache, created)));
+                                        ("the settings %s%s.* had no effect; the created caches"
+                                                        + " were %s")
+                                                .formatted(CACHE_PREFIX, cache, created)));
     }
 
     Options storeOptions() {
