@@ -6,44 +6,61 @@ import java.util.List;
 import java.util.Set;
 
 /** The description of an engine: its name, capabilities and tuning, and a factory for stores. */
-public interface EngineKind {
+public abstract class EngineKind {
+
+    private final String name;
+    private final String title;
+    private final Set<Capability> capabilities;
+
+    /** Creates the description of an engine. */
+    protected EngineKind(String name, String title, Set<Capability> capabilities) {
+        this.name = name;
+        this.title = title;
+        this.capabilities = Set.copyOf(capabilities);
+    }
 
     /** Returns its name on the command line, in lower case. */
-    String name();
+    public final String name() {
+        return name;
+    }
 
     /** Returns its name in reports. */
-    String title();
+    public final String title() {
+        return title;
+    }
 
     /** Returns what it can do beyond put, get and delete. */
-    Set<Capability> capabilities();
+    public final Set<Capability> capabilities() {
+        return capabilities;
+    }
 
     /** Returns whether acknowledged, unsynced puts survive a kill of the process. */
-    boolean survivesKill();
+    public abstract boolean survivesKill();
 
     /** Returns the settings that the report lists. */
-    List<Setting> settings();
+    public abstract List<Setting> settings();
 
     /** Returns the JVM flags that it needs. */
-    List<String> jvmFlags();
+    public abstract List<String> jvmFlags();
 
     /** Returns the file name prefixes of its jars: its own first, then its dependencies. */
-    List<String> jars();
+    public abstract List<String> jars();
 
     /** Returns its worst expected space amplification, for the disk space check. */
-    int spaceFactor();
+    public abstract int spaceFactor();
 
     /** Returns the smallest value size at which this variant differs from its base engine. */
-    default int valueBytesMin() {
+    public int valueBytesMin() {
         return 0;
     }
 
     /** Returns whether it runs only the transaction workloads. */
-    default boolean isForTransactions() {
+    public boolean isForTransactions() {
         return false;
     }
 
     /** Returns whether it runs only the application shapes. */
-    default boolean isForShapes() {
+    public boolean isForShapes() {
         return false;
     }
 
@@ -51,15 +68,15 @@ public interface EngineKind {
      * Returns whether this is the hardware baseline, which runs only the families with {@code
      * Family.hasLimit}.
      */
-    default boolean isLimit() {
+    public boolean isLimit() {
         return false;
     }
 
     /** Opens the store in an existing directory, creating it if necessary. */
-    Engine open(Path directory, Scale scale);
+    public abstract Engine open(Path directory, Scale scale);
 
     /** Like {@link #open}, but keeps the engine's periodic background sync if it has one. */
-    default Engine openWithBackgroundSync(Path directory, Scale scale) {
+    public Engine openWithBackgroundSync(Path directory, Scale scale) {
         return open(directory, scale);
     }
 
@@ -67,7 +84,7 @@ public interface EngineKind {
      * Creates a store, loads it, makes it durable and closes it. Needs {@link
      * Capability#BULK_LOAD}.
      */
-    default void load(Path directory, BulkEntries entries) throws IOException {
+    public void load(Path directory, BulkEntries entries) throws IOException {
         throw new UnsupportedOperationException("no bulk loads");
     }
 }

@@ -3,24 +3,12 @@ package dev.logkv.benchmarks.engine;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** The hardware baseline; see {@link LimitEngine}. */
-final class LimitKind implements EngineKind {
+final class LimitKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "limit";
-    }
-
-    @Override
-    public String title() {
-        return "limit";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.of(Capability.ORDER, Capability.REVERSE, Capability.SYNC);
+    LimitKind() {
+        super("limit", "limit", EnumSet.of(Capability.ORDER, Capability.REVERSE, Capability.SYNC));
     }
 
     @Override

@@ -7,30 +7,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** LogKV with default options, except that {@link #open} turns the background sync off. */
-final class LogKVKind implements EngineKind {
+final class LogKVKind extends EngineKind {
 
     private final Duration watch;
 
     LogKVKind(Duration watch) {
+        super("logkv", "LogKV", EnumSet.allOf(Capability.class));
         this.watch = watch;
-    }
-
-    @Override
-    public String name() {
-        return "logkv";
-    }
-
-    @Override
-    public String title() {
-        return "LogKV";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.allOf(Capability.class);
     }
 
     @Override

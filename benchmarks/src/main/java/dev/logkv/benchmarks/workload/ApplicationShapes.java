@@ -14,17 +14,14 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
  * Measures the calling thread's CPU time per step of each {@link Shape}, in a small and a large
  * run. Every run has a new store.
  */
-public final class ApplicationShapes implements Family {
+public final class ApplicationShapes extends Family {
 
     /** The figure for CPU microseconds per step of the small run. */
     public static final String SMALL_MICROS = "small us";
@@ -54,21 +51,8 @@ public final class ApplicationShapes implements Family {
         }
     }
 
-    ApplicationShapes() {}
-
-    @Override
-    public String name() {
-        return "shapes";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return Shapes.names();
-    }
-
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(Capability.RANGES);
+    ApplicationShapes() {
+        super("shapes", Shapes.names(), Capability.RANGES);
     }
 
     @Override

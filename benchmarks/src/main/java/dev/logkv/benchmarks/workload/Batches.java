@@ -2,28 +2,15 @@ package dev.logkv.benchmarks.workload;
 
 import dev.logkv.benchmarks.engine.Capability;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** Fills a store in random order with atomic batches of 100 entries. */
-final class Batches implements Family {
+final class Batches extends Family {
 
     private static final int SIZE = 100;
 
-    @Override
-    public String name() {
-        return "batches";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of("batch-100");
-    }
-
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(Capability.BATCH);
+    Batches() {
+        super("batches", List.of("batch-100"), Capability.BATCH);
     }
 
     @Override

@@ -4,29 +4,25 @@ import dev.logkv.LogKV;
 import dev.logkv.benchmarks.engine.BulkEntries;
 import dev.logkv.benchmarks.engine.Capability;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Fills an empty store through the engine's bulk-load API. The time includes opening, making
  * everything durable, and closing.
- *
- * @param name the name of the family and of its only workload
- * @param sorted whether the entries arrive in key order; only LogKV loads unsorted entries
- * @param byPuts whether LogKV uses ordinary puts instead, for comparison
  */
-record BulkLoad(String name, boolean sorted, boolean byPuts) implements Family {
+final class BulkLoad extends Family {
 
-    @Override
-    public List<String> workloads() {
-        return List.of(name);
-    }
+    private final boolean sorted;
+    private final boolean byPuts;
 
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(sorted ? Capability.BULK_LOAD : Capability.LOGKV_API);
+    /**
+     * Creates a family. Only LogKV loads unsorted entries, or uses ordinary puts for comparison.
+     */
+    BulkLoad(String name, boolean sorted, boolean byPuts) {
+        super(name, List.of(name), sorted ? Capability.BULK_LOAD : Capability.LOGKV_API);
+        this.sorted = sorted;
+        this.byPuts = byPuts;
     }
 
     @Override
@@ -49,7 +45,7 @@ record BulkLoad(String name, boolean sorted, boolean byPuts) implements Family {
         double written = (double) (ProcessFigures.now().writtenBytes() - writtenBefore);
         session.report(
                 Measured.total(
-                        name,
+                        name(),
                         count,
                         seconds,
                         Map.of(

@@ -7,11 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -22,7 +20,7 @@ import org.HdrHistogram.SingleWriterRecorder;
  * entries. Intervals with and without a checkpoint alternate, so that both see the same machine
  * load.
  */
-final class Copies implements Family {
+final class Copies extends Family {
 
     private static final String CHECKPOINT = "checkpoint";
     private static final String BACKUP = "backup";
@@ -32,19 +30,8 @@ final class Copies implements Family {
     /** A rate-limited writer sleeps only when it is at least this far ahead of its schedule. */
     private static final long SLEEP_NANOS_MIN = 1_000_000;
 
-    @Override
-    public String name() {
-        return "copies";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of(CHECKPOINT, BACKUP, SECOND_PROCESS);
-    }
-
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(Capability.CHECKPOINT);
+    Copies() {
+        super("copies", List.of(CHECKPOINT, BACKUP, SECOND_PROCESS), Capability.CHECKPOINT);
     }
 
     @Override

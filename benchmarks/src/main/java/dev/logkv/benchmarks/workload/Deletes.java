@@ -5,19 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /** Deletes 99.9% of the entries in random order, then scans the rest. */
-final class Deletes implements Family {
+final class Deletes extends Family {
 
     private static final int KEPT = 1_000;
     private static final String SCAN = "scan-deleted";
 
-    @Override
-    public String name() {
-        return "deletes";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of("deleterandom", SCAN, "cost after deletes");
+    Deletes() {
+        super("deletes", List.of("deleterandom", SCAN, "cost after deletes"));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.logkv.ChangeBatch;
 import dev.logkv.ChangeFeed;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
+import dev.logkv.benchmarks.engine.Capability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * feed, with a consumer that keeps up, and with an idle consumer alternate. Rates exclude the time
  * that a rate-limited writer sleeps.
  */
-final class FeedCost extends LogKVFamily {
+final class FeedCost extends Family {
 
     private static final String NONE = "feed-none";
     private static final String READING = "feed-reading";
@@ -27,13 +28,14 @@ final class FeedCost extends LogKVFamily {
     private static final int BATCHES_PER_ACKNOWLEDGEMENT = 100_000;
 
     FeedCost() {
-        super("feed", List.of(NONE, READING, IDLE));
+        super("feed", List.of(NONE, READING, IDLE), Capability.LOGKV_API);
     }
 
     @Override
     public void run(Session session, int step) {
         Plan plan = session.plan();
-        try (Subject subject = openFilled(session)) {
+        try (Subject subject = Subject.of(session.openWithBackgroundSync(), plan)) {
+            session.fill("load", subject, plan.entries());
             span(READING, subject, plan); // warm-up
             var rates = new LinkedHashMap<String, List<Double>>();
             for (int i = 0; i < plan.standalone().spans(); i++) {

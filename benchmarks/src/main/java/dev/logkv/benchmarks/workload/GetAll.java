@@ -1,6 +1,7 @@
 package dev.logkv.benchmarks.workload;
 
 import dev.logkv.LogKV;
+import dev.logkv.benchmarks.engine.Capability;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,12 +10,12 @@ import java.util.SplittableRandom;
 /**
  * Compares one {@code getAll} of 100 random keys with 100 gets, alternately, on a compacted store.
  */
-final class GetAll extends LogKVFamily {
+final class GetAll extends Family {
 
     private static final int KEYS = 100;
 
     GetAll() {
-        super("get-all", List.of("get-all"));
+        super("get-all", List.of("get-all"), Capability.LOGKV_API);
     }
 
     @Override
@@ -24,7 +25,8 @@ final class GetAll extends LogKVFamily {
         var random = new SplittableRandom(plan.seed());
         var single = new ArrayList<Double>();
         var batched = new ArrayList<Double>();
-        try (Subject subject = openFilled(session)) {
+        try (Subject subject = Subject.of(session.openWithBackgroundSync(), plan)) {
+            session.fill("load", subject, plan.entries());
             LogKV db = subject.engine().logkv();
             db.compact();
             for (int span = 0; span <= plan.standalone().spans(); span++) {

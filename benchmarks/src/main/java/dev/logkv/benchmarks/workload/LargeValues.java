@@ -1,32 +1,27 @@
 package dev.logkv.benchmarks.workload;
 
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/**
- * Fills and reads a store of large values, then overwrites each value ten times on average.
- *
- * @param valueBytes the size of each value
- * @param numerator with the denominator, the number of values as a fraction of the plan's entries
- * @param denominator see the numerator
- */
-record LargeValues(String prefix, int valueBytes, int numerator, int denominator)
-        implements Family {
-
-    @Override
-    public String name() {
-        return "values-" + prefix;
-    }
+/** Fills and reads a store of large values, then overwrites each value ten times on average. */
+final class LargeValues extends Family {
 
     private static final int OVERWRITES = 10;
 
-    @Override
-    public List<String> workloads() {
-        return List.of(
-                prefix + "-fill",
-                prefix + "-read",
-                prefix + "-overwrite",
-                "cost after " + prefix + "-overwrite");
+    private final String prefix;
+    private final int valueBytes;
+    private final int valuesPerThousand;
+
+    /** Creates a family that stores this many values per thousand entries of the plan. */
+    LargeValues(String prefix, int valueBytes, int valuesPerThousand) {
+        super(
+                "values-" + prefix,
+                Stream.of("%s-fill", "%s-read", "%s-overwrite", "cost after %s-overwrite")
+                        .map(name -> name.formatted(prefix))
+                        .toList());
+        this.prefix = prefix;
+        this.valueBytes = valueBytes;
+        this.valuesPerThousand = valuesPerThousand;
     }
 
     @Override
@@ -40,7 +35,7 @@ record LargeValues(String prefix, int valueBytes, int numerator, int denominator
     }
 
     private int entries(Plan plan) {
-        return Math.max(100, (int) ((long) plan.entries() * numerator / denominator));
+        return Math.max(100, (int) ((long) plan.entries() * valuesPerThousand / 1000));
     }
 
     @Override

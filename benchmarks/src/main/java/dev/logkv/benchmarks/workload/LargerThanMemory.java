@@ -7,21 +7,17 @@ import java.util.Map;
  * Fills, reads and overwrites, in random order, a store four times the size of the process's memory
  * limit. The limit includes the page cache.
  */
-final class LargerThanMemory implements Family {
+final class LargerThanMemory extends Family {
 
     private static final int TIMES = 4;
 
     /** Divides the number of gets, because each may wait for the disk. */
     private static final int OPERATIONS_SHARE = 4;
 
-    @Override
-    public String name() {
-        return "larger";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of("larger-fill", "larger-get", "larger-put", "cost after larger-put");
+    LargerThanMemory() {
+        super(
+                "larger",
+                List.of("larger-fill", "larger-get", "larger-put", "cost after larger-put"));
     }
 
     @Override

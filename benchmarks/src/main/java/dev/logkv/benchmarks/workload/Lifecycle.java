@@ -3,6 +3,7 @@ package dev.logkv.benchmarks.workload;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Stats;
+import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * reopening after a close and after a kill. Gets and scans verify the contents between the stages.
  * Each phase also reports memory, I/O and disk space.
  */
-final class Lifecycle extends LogKVFamily {
+final class Lifecycle extends Family {
 
     /** Keys whose first byte is in this range, about a third, are deleted by 85 range deletions. */
     private static final int RANGES_FROM = 0x40;
@@ -33,7 +34,7 @@ final class Lifecycle extends LogKVFamily {
 
     /** Creates the family, optionally with a memory limit that includes the page cache. */
     Lifecycle(String name, boolean limited) {
-        super(name, phases().map(phase -> name + "-" + phase).toList());
+        super(name, phases().map(phase -> name + "-" + phase).toList(), Capability.LOGKV_API);
         this.limited = limited;
     }
 
@@ -73,15 +74,15 @@ final class Lifecycle extends LogKVFamily {
         switch (step) {
             case 0 -> build(session);
             case 1 -> reopen(session, "open-closed");
-            case 2 ->
-                    rewrite(finalState(open(session), session.plan())); // stays open until the kill
+            // Leaves the store open, because this process is about to be killed.
+            case 2 -> rewrite(finalState(session.openWithBackgroundSync(), session.plan()));
             default -> reopen(session, "open-killed");
         }
     }
 
     private void build(Session session) {
         int entries = session.plan().entries();
-        try (Subject subject = Subject.of(open(session), session.plan())) {
+        try (Subject subject = Subject.of(session.openWithBackgroundSync(), session.plan())) {
             LogKV db = subject.engine().logkv();
             phase(session, db, "load", (_, meter) -> subject.fill(entries, meter));
             phase(session, db, "flush", repeat(1, _ -> db.flush()));
@@ -164,7 +165,7 @@ final class Lifecycle extends LogKVFamily {
 
     private void reopen(Session session, String phase) {
         long began = System.nanoTime();
-        try (Engine engine = open(session)) {
+        try (Engine engine = session.openWithBackgroundSync()) {
             double millis = Session.millisSince(began);
             Subject subject = finalState(engine, session.plan());
             for (int i = 0; i < Math.min(VERIFIED_AFTER_OPEN, session.plan().entries()); i++) {

@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.workload;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.logkv.LogKV;
+import dev.logkv.benchmarks.engine.Capability;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -11,13 +12,13 @@ import java.util.List;
 /**
  * Measures the CPU time, threads, memory and disk space of many idle stores with one entry each.
  */
-final class ManyStores extends LogKVFamily {
+final class ManyStores extends Family {
 
     /** An upper estimate for the disk space check. */
     private static final long STORE_BYTES = 1 << 20;
 
     ManyStores() {
-        super("many-stores", List.of("many-stores"));
+        super("many-stores", List.of("many-stores"), Capability.LOGKV_API);
     }
 
     @Override

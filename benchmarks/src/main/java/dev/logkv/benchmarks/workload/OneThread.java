@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
@@ -17,7 +18,7 @@ import java.util.function.LongConsumer;
  * Measures the time and heap allocation of single-threaded operations, including zero-copy reads.
  * The loops reuse their key and value arrays, so the allocation is LogKV's own.
  */
-final class OneThread extends LogKVFamily {
+final class OneThread extends Family {
 
     private static final String PUT = "alloc-put";
     private static final String GET = "alloc-get";
@@ -26,7 +27,7 @@ final class OneThread extends LogKVFamily {
     private static final String SCAN = "alloc-scan";
 
     OneThread() {
-        super("one-thread", List.of(PUT, GET, READ, MISSING, SCAN));
+        super("one-thread", List.of(PUT, GET, READ, MISSING, SCAN), Capability.LOGKV_API);
     }
 
     @Override

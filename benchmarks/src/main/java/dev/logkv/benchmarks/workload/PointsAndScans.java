@@ -8,31 +8,27 @@ import java.util.Map;
  * Fills a store in random order, runs gets, scans and seeks on it, and overwrites it. Reports space
  * and write amplification after the fill and after the overwrite.
  */
-final class PointsAndScans implements Family {
+final class PointsAndScans extends Family {
 
     private static final int SEEK_LENGTH = 50;
 
     /** Divides the number of seeks, because one takes about as long as ten gets. */
     private static final int SEEK_SHARE = 10;
 
-    @Override
-    public String name() {
-        return "points";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of(
-                "fillrandom",
-                "cost after fill",
-                "readrandom",
-                "readrandom-2",
-                "readmissing",
-                "readseq",
-                "readreverse",
-                "seek+50",
-                "overwrite",
-                "cost after overwrite");
+    PointsAndScans() {
+        super(
+                "points",
+                List.of(
+                        "fillrandom",
+                        "cost after fill",
+                        "readrandom",
+                        "readrandom-2",
+                        "readmissing",
+                        "readseq",
+                        "readreverse",
+                        "seek+50",
+                        "overwrite",
+                        "cost after overwrite"));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * before the kill. Lost writes fail the run if the engine promises to keep them, and are a metric
  * otherwise.
  */
-final class Reopen implements Family {
+final class Reopen extends Family {
 
     private static final String CLOSED = "open after close";
     private static final String KILLED = "open after kill -9";
@@ -22,14 +22,8 @@ final class Reopen implements Family {
 
     private static final int VERIFIED = 10_000;
 
-    @Override
-    public String name() {
-        return "reopen";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of(CLOSED, KILLED);
+    Reopen() {
+        super("reopen", List.of(CLOSED, KILLED));
     }
 
     @Override

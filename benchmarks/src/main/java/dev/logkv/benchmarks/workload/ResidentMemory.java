@@ -7,16 +7,10 @@ import java.util.Map;
  * Measures a filled store's memory outside the page cache, as the growth of the process after
  * garbage collection. The benchmark's own model is allocated first, so it does not count.
  */
-final class ResidentMemory implements Family {
+final class ResidentMemory extends Family {
 
-    @Override
-    public String name() {
-        return "memory";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of("resident memory");
+    ResidentMemory() {
+        super("memory", List.of("resident memory"));
     }
 
     @Override

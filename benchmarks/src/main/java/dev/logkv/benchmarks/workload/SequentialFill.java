@@ -3,16 +3,10 @@ package dev.logkv.benchmarks.workload;
 import java.util.List;
 
 /** Fills a store in key order. */
-final class SequentialFill implements Family {
+final class SequentialFill extends Family {
 
-    @Override
-    public String name() {
-        return "sequential";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of("fillseq");
+    SequentialFill() {
+        super("sequential", List.of("fillseq"));
     }
 
     @Override

@@ -72,6 +72,11 @@ public final class Session {
         return kind.open(directory, scale);
     }
 
+    /** Opens the store for the plan's entries, keeping the engine's background sync. */
+    Engine openWithBackgroundSync() {
+        return kind.openWithBackgroundSync(directory, scale(plan.entries(), Plan.VALUE_BYTES));
+    }
+
     /**
      * Fills an empty store, even if the fill is not a selected workload. Runs to completion unless
      * the plan has a fill time limit.

@@ -6,11 +6,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Each step runs under {@code benchmarks/slow-device.sh}, which mounts the disk with an empty
  * page cache.
  */
-final class SlowDevice implements Family {
+final class SlowDevice extends Family {
 
     private static final String OPEN = "slow-open";
     private static final String GET = "slow-get";
@@ -33,19 +31,8 @@ final class SlowDevice implements Family {
     @SuppressWarnings("UnusedVariable") // written so that the allocation is not optimized away
     private static volatile byte[] allocated = new byte[0];
 
-    @Override
-    public String name() {
-        return "slow-device";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of(OPEN, GET, SCAN);
-    }
-
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(Capability.ORDER);
+    SlowDevice() {
+        super("slow-device", List.of(OPEN, GET, SCAN), Capability.ORDER);
     }
 
     @Override

@@ -8,18 +8,12 @@ import java.util.Map;
  * Overwrites random entries of a filled store for minutes. Reports throughput over time, the
  * longest write stall, and write and space amplification.
  */
-final class SustainedOverwrite implements Family {
+final class SustainedOverwrite extends Family {
 
     private static final String NAME = "sustained";
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of(NAME);
+    SustainedOverwrite() {
+        super(NAME, List.of(NAME));
     }
 
     @Override

@@ -2,31 +2,21 @@ package dev.logkv.benchmarks.workload;
 
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Scale;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** Measures puts that are durable when they return, with 1, 2 and 8 threads. */
-final class SyncedPuts implements Family {
+final class SyncedPuts extends Family {
 
     private static final List<Integer> THREADS = List.of(1, 2, 8);
 
     /** Limits the run time, because every put waits for an fsync. */
     private static final int PUTS_MAX = 20_000;
 
-    @Override
-    public String name() {
-        return "synced";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return THREADS.stream().map(threads -> "syncput-" + threads).toList();
-    }
-
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(Capability.SYNC);
+    SyncedPuts() {
+        super(
+                "synced",
+                THREADS.stream().map(threads -> "syncput-" + threads).toList(),
+                Capability.SYNC);
     }
 
     @Override

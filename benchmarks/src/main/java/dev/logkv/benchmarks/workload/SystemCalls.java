@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.workload;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.benchmarks.engine.Capability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +17,13 @@ import java.util.Map;
  * <p>The first step runs under {@code strace} and brackets the puts with lookups of two files that
  * do not exist. The second counts the calls between those marks.
  */
-final class SystemCalls extends LogKVFamily {
+final class SystemCalls extends Family {
 
     private static final String BEGIN = "steady-state-begins";
     private static final String END = "steady-state-ends";
 
     SystemCalls() {
-        super("syscalls", List.of("syscalls"));
+        super("syscalls", List.of("syscalls"), Capability.LOGKV_API);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.logkv.benchmarks.workload;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.benchmarks.engine.Capability;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.Map;
  * Measures a scan to the only live key after many deleted ones: with the deletions in the memtable,
  * after a flush, and after a full compaction. Keys are deleted one by one, or as a range.
  */
-final class Tombstones extends LogKVFamily {
+final class Tombstones extends Family {
 
     private static final String POINT = "tombstones-point";
     private static final String RANGE = "tombstones-range";
@@ -21,7 +22,7 @@ final class Tombstones extends LogKVFamily {
     private static final int SCANS = 3;
 
     Tombstones() {
-        super("tombstones", List.of(POINT, RANGE));
+        super("tombstones", List.of(POINT, RANGE), Capability.LOGKV_API);
     }
 
     @Override

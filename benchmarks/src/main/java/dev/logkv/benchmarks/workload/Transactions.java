@@ -3,10 +3,8 @@ package dev.logkv.benchmarks.workload;
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,30 +12,19 @@ import org.jspecify.annotations.Nullable;
  * with several. Each increments a counter, and the hot counters are checked for lost updates. A
  * plain get and put is measured first as the baseline.
  */
-final class Transactions implements Family {
+final class Transactions extends Family {
 
     private static final String CALLS = "get+put";
     private static final String ALONE = "transact-1";
     private static final List<Integer> THREADS = List.of(2, 8);
     private static final int HOT = 100;
 
-    @Override
-    public String name() {
-        return "transactions";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of(CALLS, ALONE, hot(2), hot(8));
+    Transactions() {
+        super("transactions", List.of(CALLS, ALONE, hot(2), hot(8)), Capability.TRANSACTION);
     }
 
     private static String hot(int threads) {
         return "transact-" + threads + "-hot";
-    }
-
-    @Override
-    public Set<Capability> needs() {
-        return EnumSet.of(Capability.TRANSACTION);
     }
 
     @Override

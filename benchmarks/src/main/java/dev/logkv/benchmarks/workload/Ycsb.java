@@ -11,7 +11,7 @@ import java.util.List;
  * <p>The threads write disjoint entries, partitioned by entry number, and read all of them. So a
  * read has one correct result, or two while a put is in progress.
  */
-final class Ycsb implements Family {
+final class Ycsb extends Family {
 
     static final double SKEW = 0.99;
 
@@ -42,14 +42,8 @@ final class Ycsb implements Family {
                     new Workload("ycsb-d", Verb.READ_LATEST, Verb.INSERT, 5),
                     new Workload("ycsb-e", Verb.SCAN, Verb.INSERT, 5));
 
-    @Override
-    public String name() {
-        return "ycsb";
-    }
-
-    @Override
-    public List<String> workloads() {
-        return List.of("ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d", "ycsb-e", "ycsb-f");
+    Ycsb() {
+        super("ycsb", List.of("ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d", "ycsb-e", "ycsb-f"));
     }
 
     @Override

@@ -8,24 +8,12 @@ import dev.logkv.benchmarks.engine.Setting;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** Chronicle Map. */
-public final class ChronicleKind implements EngineKind {
+public final class ChronicleKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "chronicle";
-    }
-
-    @Override
-    public String title() {
-        return "Chronicle Map";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.noneOf(Capability.class);
+    public ChronicleKind() {
+        super("chronicle", "Chronicle Map", EnumSet.noneOf(Capability.class));
     }
 
     @Override

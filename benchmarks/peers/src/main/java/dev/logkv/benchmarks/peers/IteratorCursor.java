@@ -7,7 +7,7 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor over an iterator that already returns copies of keys and values. */
-final class IteratorCursor implements EntryCursor {
+class IteratorCursor implements EntryCursor {
 
     private final Iterator<Map.Entry<byte[], byte[]>> iterator;
     private Map.@Nullable Entry<byte[], byte[]> entry;

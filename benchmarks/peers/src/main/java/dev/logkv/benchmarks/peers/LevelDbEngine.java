@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.NoSuchElementException;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBIterator;
@@ -99,37 +97,13 @@ final class LevelDbEngine implements Engine {
         }
     }
 
-    private static final class Scan implements EntryCursor {
+    private static final class Scan extends IteratorCursor {
 
         private final DBIterator iterator;
-        private Map.@Nullable Entry<byte[], byte[]> entry;
 
         Scan(DBIterator iterator) {
+            super(iterator);
             this.iterator = iterator;
-        }
-
-        @Override
-        public boolean next() {
-            entry = iterator.hasNext() ? iterator.next() : null;
-            return entry != null;
-        }
-
-        private Map.Entry<byte[], byte[]> entry() {
-            Map.Entry<byte[], byte[]> at = entry;
-            if (at == null) {
-                throw new NoSuchElementException();
-            }
-            return at;
-        }
-
-        @Override
-        public byte[] key() {
-            return entry().getKey();
-        }
-
-        @Override
-        public byte[] value() {
-            return entry().getValue();
         }
 
         @Override

@@ -8,24 +8,15 @@ import dev.logkv.benchmarks.engine.Setting;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** LevelDB, the port to Java. */
-public final class LevelDbKind implements EngineKind {
+public final class LevelDbKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "leveldb";
-    }
-
-    @Override
-    public String title() {
-        return "LevelDB (Java)";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.of(Capability.ORDER, Capability.BATCH, Capability.SYNC);
+    public LevelDbKind() {
+        super(
+                "leveldb",
+                "LevelDB (Java)",
+                EnumSet.of(Capability.ORDER, Capability.BATCH, Capability.SYNC));
     }
 
     @Override

@@ -9,26 +9,17 @@ import dev.logkv.benchmarks.engine.Setting;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** LMDB through lmdbjava. */
-public final class LmdbKind implements EngineKind {
+public final class LmdbKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "lmdb";
-    }
-
-    @Override
-    public String title() {
-        return "LMDB";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
+    public LmdbKind() {
         // No snapshots: while a read transaction is open, every write makes the file grow.
-        return EnumSet.complementOf(
-                EnumSet.of(Capability.BACKUP, Capability.SNAPSHOT, Capability.LOGKV_API));
+        super(
+                "lmdb",
+                "LMDB",
+                EnumSet.complementOf(
+                        EnumSet.of(Capability.BACKUP, Capability.SNAPSHOT, Capability.LOGKV_API)));
     }
 
     @Override

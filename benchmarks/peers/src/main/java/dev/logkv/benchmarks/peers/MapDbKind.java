@@ -8,24 +8,12 @@ import dev.logkv.benchmarks.engine.Setting;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** MapDB. */
-public final class MapDbKind implements EngineKind {
+public final class MapDbKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "mapdb";
-    }
-
-    @Override
-    public String title() {
-        return "MapDB";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.of(Capability.ORDER, Capability.REVERSE);
+    public MapDbKind() {
+        super("mapdb", "MapDB", EnumSet.of(Capability.ORDER, Capability.REVERSE));
     }
 
     @Override

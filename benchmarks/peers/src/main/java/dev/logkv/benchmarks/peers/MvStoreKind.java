@@ -8,30 +8,21 @@ import dev.logkv.benchmarks.engine.Setting;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** MVStore, the storage engine of H2. */
-public final class MvStoreKind implements EngineKind {
+public final class MvStoreKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "mvstore";
-    }
-
-    @Override
-    public String title() {
-        return "MVStore";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.complementOf(
-                EnumSet.of(
-                        Capability.BACKUP,
-                        Capability.BULK_LOAD,
-                        Capability.RANGES,
-                        Capability.SNAPSHOT,
-                        Capability.LOGKV_API));
+    public MvStoreKind() {
+        super(
+                "mvstore",
+                "MVStore",
+                EnumSet.complementOf(
+                        EnumSet.of(
+                                Capability.BACKUP,
+                                Capability.BULK_LOAD,
+                                Capability.RANGES,
+                                Capability.SNAPSHOT,
+                                Capability.LOGKV_API)));
     }
 
     @Override

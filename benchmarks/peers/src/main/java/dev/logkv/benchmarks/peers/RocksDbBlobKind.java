@@ -12,14 +12,8 @@ public final class RocksDbBlobKind extends RocksDbKind {
 
     static final int VALUE_BYTES_MIN = 1 << 10;
 
-    @Override
-    public String name() {
-        return "rocksdb-blob";
-    }
-
-    @Override
-    public String title() {
-        return "RocksDB BlobDB";
+    public RocksDbBlobKind() {
+        super("rocksdb-blob", "RocksDB BlobDB", /* transactional= */ false);
     }
 
     @Override

@@ -10,24 +10,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** RocksDB through its own JNI binding. */
-public class RocksDbKind implements EngineKind {
+public class RocksDbKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "rocksdb";
+    public RocksDbKind() {
+        this("rocksdb", "RocksDB", /* transactional= */ false);
     }
 
-    @Override
-    public String title() {
-        return "RocksDB";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.complementOf(EnumSet.of(Capability.TRANSACTION, Capability.LOGKV_API));
+    RocksDbKind(String name, String title, boolean transactional) {
+        super(
+                name,
+                title,
+                EnumSet.complementOf(
+                        transactional
+                                ? EnumSet.of(Capability.LOGKV_API)
+                                : EnumSet.of(Capability.TRANSACTION, Capability.LOGKV_API)));
     }
 
     @Override

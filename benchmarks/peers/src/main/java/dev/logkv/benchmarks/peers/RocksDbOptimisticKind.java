@@ -1,28 +1,14 @@
 package dev.logkv.benchmarks.peers;
 
-import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.Scale;
 import java.nio.file.Path;
-import java.util.EnumSet;
-import java.util.Set;
 
 /** RocksDB with optimistic transactions. */
 public final class RocksDbOptimisticKind extends RocksDbKind {
 
-    @Override
-    public String name() {
-        return "rocksdb-optimistic";
-    }
-
-    @Override
-    public String title() {
-        return "RocksDB OptimisticTransactionDB";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.complementOf(EnumSet.of(Capability.LOGKV_API));
+    public RocksDbOptimisticKind() {
+        super("rocksdb-optimistic", "RocksDB OptimisticTransactionDB", /* transactional= */ true);
     }
 
     @Override

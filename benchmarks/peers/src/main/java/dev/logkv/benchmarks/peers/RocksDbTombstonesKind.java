@@ -37,14 +37,8 @@ public final class RocksDbTombstonesKind extends RocksDbKind {
                             "memtable_avg_op_scan_flush_trigger=200",
                             "the same for the average over the operations of an iterator"));
 
-    @Override
-    public String name() {
-        return "rocksdb-tombstones";
-    }
-
-    @Override
-    public String title() {
-        return "RocksDB, tombstone options";
+    public RocksDbTombstonesKind() {
+        super("rocksdb-tombstones", "RocksDB, tombstone options", /* transactional= */ false);
     }
 
     @Override

@@ -8,24 +8,16 @@ import dev.logkv.benchmarks.engine.Setting;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /** JetBrains Xodus, through its Environment API. */
-public final class XodusKind implements EngineKind {
+public final class XodusKind extends EngineKind {
 
-    @Override
-    public String name() {
-        return "xodus";
-    }
-
-    @Override
-    public String title() {
-        return "Xodus";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return EnumSet.of(Capability.ORDER, Capability.REVERSE, Capability.BATCH, Capability.SYNC);
+    public XodusKind() {
+        super(
+                "xodus",
+                "Xodus",
+                EnumSet.of(
+                        Capability.ORDER, Capability.REVERSE, Capability.BATCH, Capability.SYNC));
     }
 
     @Override
