@@ -63,7 +63,7 @@ public final class Backup {
      */
     public Backup inLine(int wanted) {
         if (wanted < 1) {
-            throw new IllegalArgumentException("lines of history begin with 1, not " + wanted);
+            throw new IllegalArgumentException("timeline is " + wanted + "; must be at least 1");
         }
         return new Backup(repository, listener, wanted);
     }

@@ -27,7 +27,7 @@ public sealed interface Event {
     record TailCut(String file, long offset, String reason) implements Event {
         @Override
         public String message() {
-            return "cut the torn tail of " + file + " at offset " + offset + ": " + reason;
+            return "truncated the torn tail of " + file + " at offset " + offset + ": " + reason;
         }
 
         @Override
@@ -65,8 +65,8 @@ public sealed interface Event {
                             task,
                             failures,
                             retryMillis == NO_RETRY
-                                    ? "is given up"
-                                    : "runs again in " + retryMillis + " ms",
+                                    ? "will not be retried"
+                                    : "will be retried in " + retryMillis + " ms",
                             LogKVException.words(cause));
         }
 
@@ -85,7 +85,7 @@ public sealed interface Event {
     record TaskRecovered(String task, int failures) implements Event {
         @Override
         public String message() {
-            return "background task '%s' works again (failures before: %s)"
+            return "background task '%s' has recovered (consecutive failures: %s)"
                     .formatted(task, failures);
         }
 
@@ -104,7 +104,7 @@ public sealed interface Event {
     record TurnedReadOnly(String reason, @Nullable Throwable cause) implements Event {
         @Override
         public String message() {
-            return "the store is read-only from now on: " + reason;
+            return "the store is now read-only: " + reason;
         }
 
         @Override
@@ -125,7 +125,7 @@ public sealed interface Event {
         public String message() {
             return String.format(
                     Locale.ROOT,
-                    "rebuilt the index of %s, %,d entries, after a failure: %s",
+                    "rebuilt the memtable of %s (%,d entries) after a failure: %s",
                     segment,
                     entries,
                     LogKVException.words(cause));
@@ -155,9 +155,7 @@ public sealed interface Event {
                     "a %s was opened %,d ms ago and never closed%s",
                     what,
                     ageMillis,
-                    place == null
-                            ? "; from now on the store records where each one is opened"
-                            : "");
+                    place == null ? "; later leak reports will include a stack trace" : "");
         }
 
         @Override
@@ -178,7 +176,7 @@ public sealed interface Event {
         public String message() {
             return String.format(
                     Locale.ROOT,
-                    "writes are refused: the device has %,d bytes free, and %,d are needed",
+                    "writes are refused: the disk has %,d bytes free, but %,d are needed",
                     freeBytes,
                     neededBytes);
         }

@@ -76,9 +76,9 @@ public final class Expiry {
     private static Duration checked(Duration timeToLive) {
         if (!timeToLive.isPositive() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
             throw new IllegalArgumentException(
-                    "time to live of "
+                    "time to live is "
                             + timeToLive
-                            + ", must be more than zero and fit a long in milliseconds");
+                            + "; must be positive and fit in a long as milliseconds");
         }
         return timeToLive;
     }

@@ -46,7 +46,7 @@ public final class FeedPosition implements Comparable<FeedPosition> {
         Matcher fields = TEXT.matcher(text);
         if (!fields.matches()) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a feed position; use the complete text of one");
+                    "'" + text + "' is not a feed position; pass the complete text of a position");
         }
         return new FeedPosition(fields);
     }
@@ -78,7 +78,7 @@ public final class FeedPosition implements Comparable<FeedPosition> {
     public int compareTo(FeedPosition other) {
         if (!storeId.equals(other.storeId)) {
             throw new IllegalArgumentException(
-                    "positions of different stores have no order: %s and %s"
+                    "cannot compare positions of different stores: %s and %s"
                             .formatted(storeId, other.storeId));
         }
         int order = Long.compare(sequence, other.sequence);

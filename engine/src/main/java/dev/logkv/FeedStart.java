@@ -46,7 +46,8 @@ public sealed interface FeedStart {
 
         public After {
             if (sequence < 0) {
-                throw new IllegalArgumentException("sequence number " + sequence + ", at least 0");
+                throw new IllegalArgumentException(
+                        "sequence number is " + sequence + "; must be at least 0");
             }
         }
     }

@@ -63,7 +63,8 @@ public record Latencies(
         public long percentile(double percent) {
             if (!(percent >= 0 && percent <= 100)) {
                 throw new IllegalArgumentException(
-                        String.format(Locale.ROOT, "%s percent, allowed are 0 to 100", percent));
+                        String.format(
+                                Locale.ROOT, "percent is %s; must be between 0 and 100", percent));
             }
             double wanted = percent / 100 * count;
             long seen = 0;
@@ -108,7 +109,7 @@ public record Latencies(
             }
             return String.format(
                     Locale.ROOT,
-                    "%,d of %,.2f us on average, 99 %% within %,.2f us, the longest %,.2f us",
+                    "count %,d, mean %,.2f us, p99 %,.2f us, max %,.2f us",
                     count,
                     totalNanos / 1e3 / count,
                     percentile(99) / 1e3,

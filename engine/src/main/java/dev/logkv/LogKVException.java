@@ -50,7 +50,7 @@ public abstract sealed class LogKVException extends RuntimeException {
          * @param problem what was expected at that offset and what was found
          */
         public Corruption(String file, long offset, String problem) {
-            super(file + " is damaged at offset " + offset + ": " + problem, null);
+            super(file + " is corrupt at offset " + offset + ": " + problem, null);
             this.file = file;
             this.offset = offset;
             this.problem = problem;

@@ -79,7 +79,7 @@ public record Options(
         Objects.requireNonNull(resources, "resources");
         if (syncInterval.isNegative() || syncInterval.compareTo(SYNC_INTERVAL_MAX) > 0) {
             throw new IllegalArgumentException(
-                    "syncInterval of %s, allowed are 0 (no background sync) to %s"
+                    "syncInterval is %s; must be between 0 (no background sync) and %s"
                             .formatted(syncInterval, SYNC_INTERVAL_MAX));
         }
         if (segmentBytes < SEGMENT_BYTES_MIN
@@ -88,7 +88,7 @@ public record Options(
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "segmentBytes of %,d, allowed are multiples of %,d up to %,d",
+                            "segmentBytes is %,d; must be a positive multiple of %,d, at most %,d",
                             segmentBytes,
                             SEGMENT_BYTES_MIN,
                             SEGMENT_BYTES_MAX));
@@ -98,7 +98,7 @@ public record Options(
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "tableBytes of %,d, allowed are %,d to %,d",
+                            "tableBytes is %,d; must be between %,d and %,d",
                             tableBytes,
                             TABLE_BYTES_MIN,
                             TABLE_BYTES_MAX));
@@ -109,21 +109,21 @@ public record Options(
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "valueSeparationBytes of %,d, allowed are 0 (never) and %,d to %,d",
+                            "valueSeparationBytes is %,d; must be 0 (off) or between %,d and %,d",
                             valueSeparationBytes,
                             VALUE_SEPARATION_BYTES_MIN,
                             LogKV.VALUE_BYTES_MAX));
         }
         if (stallTimeout.isNegative() || stallTimeout.compareTo(STALL_TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
-                    "stallTimeout of %s, allowed are 0 (refuse at once) to %s"
+                    "stallTimeout is %s; must be between 0 (fail immediately) and %s"
                             .formatted(stallTimeout, STALL_TIMEOUT_MAX));
         }
         if (freeSpaceFloor < 0 && freeSpaceFloor != FLOOR_UNSET) {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "freeSpaceFloor of %,d bytes, at least 0",
+                            "freeSpaceFloor is %,d bytes; must be at least 0",
                             freeSpaceFloor));
         }
     }
@@ -133,7 +133,7 @@ public record Options(
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "memoryBudget of %,d bytes, at least %,d",
+                            "memoryBudget is %,d bytes; must be at least %,d",
                             bytes,
                             Resources.MEMORY_BUDGET_MIN));
         }

@@ -113,7 +113,7 @@ public final class Range {
      */
     public Range limit(long entries) {
         if (entries < 0) {
-            throw new IllegalArgumentException("limit of " + entries + " entries, at least 0");
+            throw new IllegalArgumentException("limit is " + entries + "; must be at least 0");
         }
         return new Range(from, to, reversed, entries);
     }

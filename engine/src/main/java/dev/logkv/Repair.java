@@ -66,14 +66,14 @@ public record Repair(
         public String message() {
             String missing =
                     operations.isEmpty()
-                            ? "an unknown number of operations is lost"
+                            ? "an unknown number of operations were lost"
                             : isFelt()
                                     ? String.format(
                                             Locale.ROOT,
                                             "operations lost: %,d",
                                             operations.getAsLong())
-                                    : "no operation is lost";
-            return "%s is damaged at offset %s: %s; %s%s"
+                                    : "no operations were lost";
+            return "%s is corrupt at offset %s: %s; %s%s"
                     .formatted(
                             file,
                             offset,

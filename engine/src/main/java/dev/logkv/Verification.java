@@ -53,7 +53,7 @@ public record Verification(
 
         /** Returns a one-line, human-readable description. */
         public String message() {
-            String damage = file + " is damaged at offset " + offset + ": " + problem;
+            String damage = file + " is corrupt at offset " + offset + ": " + problem;
             return operations.orElse(0) == 0
                     ? damage
                     : damage

@@ -69,7 +69,7 @@ final class FlightEvents implements Recorder {
 
     @Name("dev.logkv.Flush")
     @Label("Flush")
-    @Description("A segment of the log was written to sorted tables")
+    @Description("A memtable was flushed to tables")
     private static final class Flush extends StoreEvent {
 
         @Label("Written")
@@ -93,7 +93,7 @@ final class FlightEvents implements Recorder {
 
     @Name("dev.logkv.Merge")
     @Label("Merge")
-    @Description("A step of merging sorted tables")
+    @Description("A compaction step")
     private static final class Merge extends StoreEvent {
 
         @Label("Plan")
@@ -121,7 +121,7 @@ final class FlightEvents implements Recorder {
 
     @Name("dev.logkv.Sync")
     @Label("Sync")
-    @Description("The log was forced to the device")
+    @Description("An fsync of the log")
     private static final class Sync extends StoreEvent {
 
         @Label("Cause")
@@ -145,7 +145,7 @@ final class FlightEvents implements Recorder {
 
     @Name("dev.logkv.Stall")
     @Label("Stall")
-    @Description("A writer had to wait")
+    @Description("A write stall")
     @StackTrace
     private static final class Stall extends StoreEvent {
 
@@ -165,7 +165,7 @@ final class FlightEvents implements Recorder {
 
     @Name("dev.logkv.Read")
     @Label("Slow Read")
-    @Description("A read that took long, of those that are sampled")
+    @Description("A sampled read that was slow")
     @StackTrace
     private static final class Read extends StoreEvent {
 

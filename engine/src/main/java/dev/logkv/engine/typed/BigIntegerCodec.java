@@ -29,7 +29,7 @@ final class BigIntegerCodec implements KeyCodec<BigInteger> {
                 return value;
             }
         }
-        throw Malformed.bytes("a whole number after its length", bytes);
+        throw Malformed.bytes("a length-prefixed BigInteger", bytes);
     }
 
     private static int length(BigInteger value, byte[] digits) {

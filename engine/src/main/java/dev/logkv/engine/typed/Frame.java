@@ -36,7 +36,7 @@ record Frame(Codec<Object> codec, boolean isOptional) {
     @Nullable Object read(ByteBuffer source) {
         int length = readVarint(source) - 1;
         if (length > source.remaining()) {
-            throw Malformed.bytes(length + " more bytes at " + source.position(), source);
+            throw Malformed.bytes(length + " more bytes at offset " + source.position(), source);
         }
         if (length < 0) {
             return isOptional ? Optional.empty() : null;
@@ -51,7 +51,7 @@ record Frame(Codec<Object> codec, boolean isOptional) {
         if (optional instanceof Optional<?> known) {
             return known.orElse(null);
         }
-        throw new IllegalArgumentException("null, expected an Optional, which can be empty");
+        throw new IllegalArgumentException("an Optional must not be null; use Optional.empty()");
     }
 
     private static int readVarint(ByteBuffer source) {
@@ -63,6 +63,6 @@ record Frame(Codec<Object> codec, boolean isOptional) {
                 return (int) value;
             }
         }
-        throw Malformed.bytes("a length before " + source.position(), source);
+        throw Malformed.bytes("a valid length before offset " + source.position(), source);
     }
 }

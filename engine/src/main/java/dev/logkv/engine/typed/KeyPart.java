@@ -30,7 +30,7 @@ final class KeyPart {
             target.writeBytes(bytes);
         } else {
             throw new IllegalStateException(
-                    "a codec of " + fixed + " bytes has written " + bytes.length);
+                    "a codec with fixedBytes() of " + fixed + " wrote " + bytes.length + " bytes");
         }
     }
 
@@ -66,12 +66,12 @@ final class KeyPart {
             if (next == ESCAPE) {
                 int escaped = source.hasRemaining() ? source.get() : 0;
                 if (escaped != END + 1 && escaped != ESCAPE + 1) {
-                    throw Malformed.bytes("01 or 02 after 01", source);
+                    throw Malformed.bytes("01 or 02 after the escape byte 01", source);
                 }
                 next = escaped - 1;
             }
             bytes.write(next);
         }
-        throw Malformed.bytes("00 after text or bytes", source);
+        throw Malformed.bytes("the terminator 00 after a variable-length part", source);
     }
 }

@@ -26,7 +26,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
             Function<T, @Nullable Object[]> split,
             Function<Object[], T> join) {
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException("a key of 0 parts, at least 1");
+            throw new IllegalArgumentException("a composite key must have at least 1 part");
         }
         this.parts = parts;
         this.split = split;
@@ -85,9 +85,9 @@ public final class KeyTuple<T> implements TupleCodec<T> {
             if (codec == null) {
                 throw new IllegalArgumentException(
                         shape.place(i)
-                                + ": no codec keeps the order of "
+                                + ": no order-preserving codec for "
                                 + type.getTypeName()
-                                + "; name the codecs of all components");
+                                + "; pass codecs for all components");
             }
             codecs.add(codec);
         }
@@ -104,7 +104,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
         @Nullable Object[] values = split.apply(value);
         if (values.length != parts.size()) {
             throw new IllegalArgumentException(
-                    "a key of " + values.length + " parts, expected " + parts.size());
+                    "the key has " + values.length + " parts; expected " + parts.size());
         }
         return write(values);
     }
@@ -113,7 +113,10 @@ public final class KeyTuple<T> implements TupleCodec<T> {
     public byte[] prefix(Object... firstParts) {
         if (firstParts.length > parts.size()) {
             throw new IllegalArgumentException(
-                    firstParts.length + " first parts, at most " + parts.size());
+                    "the prefix has "
+                            + firstParts.length
+                            + " parts; must have at most "
+                            + parts.size());
         }
         return write(firstParts);
     }
@@ -124,7 +127,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
             Object value = values[i];
             if (value == null) {
                 throw new IllegalArgumentException(
-                        "part " + (i + 1) + " of a key is null; a key has no null");
+                        "part " + (i + 1) + " of a key is null; key parts must not be null");
             }
             try {
                 KeyPart.write(parts.get(i), value, target);

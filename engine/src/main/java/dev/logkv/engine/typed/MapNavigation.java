@@ -133,7 +133,7 @@ abstract sealed class MapNavigation<K, V> extends AbstractMap<K, V>
             K fromKey, boolean fromInclusive, K toKey, boolean toInclusive) {
         if (comparator().compare(fromKey, toKey) > 0) {
             throw new IllegalArgumentException(
-                    "a part of the map from " + fromKey + " to " + toKey + ", which comes before");
+                    "fromKey " + fromKey + " is after toKey " + toKey + " in the map's order");
         }
         return tailMap(fromKey, fromInclusive).headMap(toKey, toInclusive);
     }

@@ -152,7 +152,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     private static int readHeader(ByteBuffer source) {
         if (source.remaining() < HEADER_BYTES || (source.get() & 0xff) != MARKER) {
             throw Malformed.bytes(
-                    "a value of Codec.ofNamedRecord (read one of Codec.ofRecord with that codec)",
+                    "a Codec.ofNamedRecord value (use Codec.ofRecord to read its own values)",
                     source);
         }
         if (source.get() != VERSION) {
@@ -165,7 +165,8 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         if (TEXT.read(source) instanceof String text) {
             return text;
         }
-        throw Malformed.bytes("a name or a type before " + source.position(), source);
+        throw Malformed.bytes(
+                "a component name or type before offset " + source.position(), source);
     }
 
     private int indexOf(String name) {

@@ -54,9 +54,9 @@ final class RangeCut {
         return new IllegalArgumentException(
                 "key "
                         + PrintableBytes.of(key)
-                        + " is outside of this part of the map, which has the keys"
-                        + (from == null ? "" : " from " + PrintableBytes.of(from) + " on")
-                        + (to == null ? "" : " before " + PrintableBytes.of(to)));
+                        + " is outside the range of this submap"
+                        + (from == null ? "" : ", from " + PrintableBytes.of(from) + " inclusive")
+                        + (to == null ? "" : ", up to " + PrintableBytes.of(to) + " exclusive"));
     }
 
     /**

@@ -56,7 +56,8 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
         int stored = source.hasRemaining() ? source.get() & 0xff : Integer.MAX_VALUE;
         if (stored == NamedRecordCodec.MARKER) {
             throw Malformed.bytes(
-                    "a value of Codec.ofRecord (FF begins one of Codec.ofNamedRecord)", bytes);
+                    "a Codec.ofRecord value (a leading FF marks a Codec.ofNamedRecord value)",
+                    bytes);
         }
         if (stored > frames.size()) {
             throw Malformed.bytes(

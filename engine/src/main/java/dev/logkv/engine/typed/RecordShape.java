@@ -61,12 +61,13 @@ final class RecordShape<T extends Record> {
             throw new IllegalArgumentException(
                     "the lookup of "
                             + lookup.lookupClass().getTypeName()
-                            + " cannot use the record "
+                            + " cannot access the record "
                             + type.getTypeName()
                             + ": call MethodHandles.lookup() in a class that can",
                     e);
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("a record without what every record has", e);
+            throw new IllegalStateException(
+                    "the record lacks an accessor or its canonical constructor", e);
         }
     }
 
@@ -101,12 +102,11 @@ final class RecordShape<T extends Record> {
         try {
             return type.cast((Record) constructor.invokeExact(parts));
         } catch (RuntimeException e) {
-            throw Malformed.at(type.getTypeName() + " refuses what was stored", e);
+            throw Malformed.at(type.getTypeName() + " rejected the stored components", e);
         } catch (Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException(
-                    "a constructor of a record with a checked exception", e);
+            throw new IllegalStateException("a record constructor threw a checked exception", e);
         }
     }
 
@@ -116,7 +116,7 @@ final class RecordShape<T extends Record> {
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("an accessor of a record with a checked exception", e);
+            throw new IllegalStateException("a record accessor threw a checked exception", e);
         }
     }
 }

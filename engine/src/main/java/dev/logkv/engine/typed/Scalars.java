@@ -116,7 +116,7 @@ public final class Scalars {
         long bits = stored ^ (~stored >> 63 | Long.MIN_VALUE);
         double value = Double.longBitsToDouble(bits);
         if (Double.isNaN(value) && bits != NAN_BITS) {
-            throw Malformed.bytes("a double, whose only NaN is FF F8 and zeros", source);
+            throw Malformed.bytes("a double (NaN must be FF F8 followed by zeros)", source);
         }
         return value;
     }
@@ -136,7 +136,7 @@ public final class Scalars {
                 || second > Instant.MAX.getEpochSecond()
                 || nano < 0
                 || nano > NANOS_MAX) {
-            throw Malformed.bytes("an instant within the range of its type", source);
+            throw Malformed.bytes("an instant within the range of Instant", source);
         }
         return Instant.ofEpochSecond(second, nano);
     }

@@ -19,7 +19,7 @@ final class StringCodec implements KeyCodec<String> {
             if (Character.isSurrogate(value.charAt(at))) {
                 if (!Character.isSupplementaryCodePoint(value.codePointAt(at))) {
                     throw new IllegalArgumentException(
-                            "text with half a character (an unpaired surrogate) at index " + at);
+                            "the string has an unpaired surrogate at index " + at);
                 }
                 at++;
             }

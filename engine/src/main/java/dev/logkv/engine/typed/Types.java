@@ -23,7 +23,9 @@ final class Types {
             case ParameterizedType generic -> rawWrapper(generic.getRawType());
             default ->
                     throw new IllegalArgumentException(
-                            "the type " + type.getTypeName() + " is not known before it is used");
+                            "the type "
+                                    + type.getTypeName()
+                                    + " cannot be resolved to a class; use a concrete type");
         };
     }
 
@@ -34,7 +36,7 @@ final class Types {
         }
         throw new IllegalArgumentException(
                 type.getTypeName()
-                        + " does not say of what; declare it as "
+                        + " is a raw type; declare it as "
                         + type.getTypeName()
                         + "<...>");
     }
@@ -48,7 +50,7 @@ final class Types {
         try {
             return codec.encode(value);
         } catch (ClassCastException e) {
-            throw new IllegalArgumentException("value of a wrong type: " + e.getMessage(), e);
+            throw new IllegalArgumentException("value has the wrong type: " + e.getMessage(), e);
         }
     }
 
