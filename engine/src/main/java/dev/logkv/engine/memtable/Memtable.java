@@ -115,7 +115,7 @@ public final class Memtable implements AutoCloseable {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "log segment of %,d bytes, at most %,d",
+                            "the log segment has %,d bytes; must be at most %,d",
                             log.byteSize(),
                             MemtableLayout.LOG_BYTES_MAX));
         }

@@ -49,7 +49,7 @@ public final class MemtableMemory implements AutoCloseable {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "%,d entries expected, must be 0 to %,d",
+                            "entriesExpected is %,d; must be between 0 and %,d",
                             entriesExpected,
                             ENTRIES_MAX));
         }

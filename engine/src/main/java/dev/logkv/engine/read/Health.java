@@ -171,7 +171,8 @@ public final class Health {
             case IllegalStateException e -> closed ? closedException(e) : e;
             case InternalError e when String.valueOf(e.getMessage()).contains(FAULT_IN_MAPPING) ->
                     new LogKVException.Io(
-                            "a file of the store cannot be read: the device fails", e);
+                            "a file of the store cannot be read: disk I/O error on a memory-mapped page",
+                            e);
             case LogKVException.Corruption e -> {
                 metCorruption.accept(e);
                 yield e;

@@ -225,7 +225,7 @@ final class TableRunCursor implements SkippingCursor {
 
     private Barrier barrier() {
         if (barrier == null) {
-            throw new IllegalStateException("the cursor is at no operation");
+            throw new IllegalStateException("the cursor is not at an operation");
         }
         return barrier;
     }

@@ -60,7 +60,7 @@ public final class Events {
         if (!events.send(event)) {
             long dropped = events.dropped();
             if (Long.bitCount(dropped) == 1) { // only at powers of two: there may be very many
-                warn("the event listener does not keep up, and has missed %,d events", dropped);
+                warn("the event listener is too slow and has missed %,d events", dropped);
             }
         }
     }

@@ -21,17 +21,18 @@ public record RetryPolicy(long firstDelayMillis, long maxDelayMillis, int failur
     public RetryPolicy {
         if (firstDelayMillis < 1) {
             throw new IllegalArgumentException(
-                    "firstDelayMillis of " + firstDelayMillis + ", at least 1");
+                    "firstDelayMillis is " + firstDelayMillis + "; must be at least 1");
         }
         if (maxDelayMillis < firstDelayMillis) {
             throw new IllegalArgumentException(
-                    "maxDelayMillis of "
+                    "maxDelayMillis is "
                             + maxDelayMillis
-                            + ", at least firstDelayMillis, "
+                            + "; must be at least firstDelayMillis, "
                             + firstDelayMillis);
         }
         if (failuresMax < 1) {
-            throw new IllegalArgumentException("failuresMax of " + failuresMax + ", at least 1");
+            throw new IllegalArgumentException(
+                    "failuresMax is " + failuresMax + "; must be at least 1");
         }
     }
 

@@ -80,7 +80,7 @@ final class ThreadWorker implements Scheduler.Worker {
     public void stop() {
         if (Thread.currentThread() == thread) {
             throw new IllegalStateException(
-                    name + " cannot wait for its own end: stop it from another thread");
+                    name + " cannot stop itself: stop it from another thread");
         }
         threads.stop(this);
     }
@@ -120,7 +120,7 @@ final class ThreadWorker implements Scheduler.Worker {
         try {
             return step.run();
         } catch (Throwable t) {
-            log.log(Level.WARNING, () -> "a step of " + name + " threw", t);
+            log.log(Level.WARNING, () -> "background worker " + name + " threw an exception", t);
             return Scheduler.AFTER_THROW_MILLIS;
         }
     }

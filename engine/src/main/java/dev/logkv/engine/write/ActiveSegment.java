@@ -372,7 +372,8 @@ public final class ActiveSegment {
                 return false;
             }
             if (log.nextSequence() > sequence) {
-                throw new IllegalStateException("too much was written during the load: try again");
+                throw new IllegalStateException(
+                        "concurrent writes passed the sequence number of the bulk load: try again");
             }
             appender.force(); // log readers must get past the end of this segment
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
@@ -382,7 +383,8 @@ public final class ActiveSegment {
             try {
                 begin(next, index, anchor, clock.millis());
             } catch (Throwable t) {
-                throw appender.poison("the log could not go on after a bulk load", t);
+                throw appender.poison(
+                        "the log could not roll to a new segment after a bulk load", t);
             }
             state.publish(sequence);
             return true;
@@ -431,7 +433,7 @@ public final class ActiveSegment {
             state.update(view -> view.withActive(started, index));
         } catch (Throwable t) {
             index.close();
-            throw appender.poison("the next segment could not be shown to readers", t);
+            throw appender.poison("the new log segment could not be published to readers", t);
         }
         memtable = index;
         isIndexFull = false;

@@ -69,7 +69,7 @@ public final class Appender {
      *     {@link LogKVException.Io} if the log is now poisoned
      */
     LogKVException refused(Throwable failure) {
-        return refusedOr("a store into the log failed", failure, log::tryRoom);
+        return refusedOr("a memory-mapped write to the log failed", failure, log::tryRoom);
     }
 
     /**
@@ -83,7 +83,7 @@ public final class Appender {
             return log.roll(blank, next, nowMillis);
         } catch (Throwable t) {
             throw refusedOr(
-                    "the header of the next segment could not be stored", t, blank::tryHeader);
+                    "the header of the next log segment could not be written", t, blank::tryHeader);
         }
     }
 
@@ -112,14 +112,14 @@ public final class Appender {
         try {
             log.writeStaged();
         } catch (Throwable t) {
-            throw takenBackOr("a write could not be synced to the device", t);
+            throw takenBackOr("a write could not be synced to disk", t);
         }
         long bytes = log.unsyncedBytes();
         Recorded event = measures.sync("write");
         try {
             log.force();
         } catch (Throwable t) {
-            throw poison("a write could not be synced to the device", t);
+            throw poison("a write could not be synced to disk", t);
         }
         syncs.incrementAndGet();
         event.ended(bytes, 0);
@@ -164,7 +164,7 @@ public final class Appender {
     }
 
     private LogKVException takenBackAlone(Throwable cause) {
-        String reason = "a write could not be synced to the device";
+        String reason = "a write could not be synced to disk";
         try {
             return scheduler.call("write", () -> takenBackOr(reason, cause));
         } catch (Throwable t) {
@@ -179,7 +179,10 @@ public final class Appender {
         }
         try (Directory.Exclusion alone = directory.exclude()) {
             if (alone == null) {
-                return poison(reason + ", while another process was reading the store", cause);
+                return poison(
+                        reason
+                                + ", and could not be rolled back because another process was reading the store",
+                        cause);
             }
             log.takeBack(beforeGroup);
         } catch (Throwable t) {
@@ -230,7 +233,7 @@ public final class Appender {
 
     private LogKVException.OutOfSpace outOfSpace(Throwable cause) {
         return new LogKVException.OutOfSpace(
-                "the device has no space for this write, although it was reserved: free some space",
+                "the disk has no space for this write, although the log was preallocated: free some space",
                 cause);
     }
 
@@ -251,7 +254,7 @@ public final class Appender {
             log.force();
             syncs.incrementAndGet();
         } catch (Throwable t) {
-            throw poison("a sync of the log failed", t);
+            throw poison("an fsync of the log failed", t);
         }
         event.ended(bytes, 0);
     }
@@ -266,7 +269,7 @@ public final class Appender {
         try {
             log.forceSealed(segment);
         } catch (Throwable t) {
-            throw poison("a segment of the log could not be synced to the device", t);
+            throw poison("a log segment could not be synced to disk", t);
         }
         event.ended(segment.usedBytes(), 0);
     }

@@ -95,12 +95,12 @@ public final class Commit implements Mutation {
     /** Returns the exception for a transaction that read a value which has since expired. */
     public static LogKVException.Conflict expired() {
         return new LogKVException.Conflict(
-                "a value that this transaction has read has expired: run the transaction again");
+                "a value that this transaction read has expired: run the transaction again");
     }
 
     static LogKVException.Conflict conflict() {
         return new LogKVException.Conflict(
-                "somebody has changed what this transaction has read: run the transaction again");
+                "another write has changed data that this transaction read: run the transaction again");
     }
 
     /** Returns whether a write in the staged group definitely changes the read set. */

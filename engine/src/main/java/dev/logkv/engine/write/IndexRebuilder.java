@@ -82,8 +82,7 @@ public final class IndexRebuilder implements Task {
             return scheduler.await(future);
         } catch (CompletionException e) {
             throw new LogKVException.Io(
-                    "the write is in the log, but the index over it failed and could not be built"
-                            + " again",
+                    "the write is in the log, but the memtable failed and could not be rebuilt",
                     e.getCause());
         }
     }

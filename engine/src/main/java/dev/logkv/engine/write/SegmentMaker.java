@@ -146,8 +146,8 @@ final class SegmentMaker {
             throw new LogKVException.OutOfSpace(
                     String.format(
                             Locale.ROOT,
-                            "%,d bytes are free on the device, and it takes %,d to give back what"
-                                    + " is deleted: free some space on the device",
+                            "%,d bytes are free on the disk, but %,d are needed to write a"
+                                    + " deletion and reclaim its space: free some space on the disk",
                             factory.freeBytes(),
                             capacity + left),
                     e.getCause());

@@ -195,7 +195,7 @@ public final class SegmentSupply implements Task {
             synchronized (this) {
                 if (abandoned != null) {
                     throw new LogKVException.Io(
-                            "the next segment of the log cannot be created", abandoned);
+                            "the next log segment cannot be created", abandoned);
                 }
                 if (demand == null && ready != null && ready.segment().capacity() >= capacity) {
                     return ready;
@@ -347,8 +347,7 @@ public final class SegmentSupply implements Task {
             refuse(
                     wanted,
                     t instanceof IOException
-                            ? new LogKVException.Io(
-                                    "cannot create segment " + number + " of the log", t)
+                            ? new LogKVException.Io("cannot create log segment " + number, t)
                             : t);
             throw t;
         }
@@ -441,9 +440,7 @@ public final class SegmentSupply implements Task {
             waiting = demand;
         }
         if (waiting != null) {
-            refuse(
-                    waiting,
-                    new LogKVException.Io("the next segment of the log cannot be created", cause));
+            refuse(waiting, new LogKVException.Io("the next log segment cannot be created", cause));
         }
     }
 

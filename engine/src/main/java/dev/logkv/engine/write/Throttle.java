@@ -216,9 +216,9 @@ public final class Throttle {
         return new LogKVException.Io(
                 String.format(
                         Locale.ROOT,
-                        "the memory budget of %,d bytes is used up, and no flush has made room for %s: the"
-                                + " device is too slow or hangs; try again later, with more"
-                                + " memoryBudget, or wait longer with stallTimeout",
+                        "the memory budget of %,d bytes is used up, and no flush freed memory"
+                                + " within %s: the disk is too slow or unresponsive; try again later,"
+                                + " or increase memoryBudget or stallTimeout",
                         memoryBudget,
                         stallTimeout),
                 null);

@@ -293,7 +293,8 @@ public final class WritePath {
             try {
                 log.goOn();
             } catch (IOException e) {
-                throw new LogKVException.Io("cannot read what was written last: " + e, e);
+                throw new LogKVException.Io(
+                        "cannot read the end of the log after an interrupted write: " + e, e);
             }
             Memtable broken = active.memtable;
             active.replaceIndex(
@@ -384,7 +385,7 @@ public final class WritePath {
             return;
         }
         if (active.inDoubt) {
-            throw new IOException("the log is not forced: an error broke off the last write");
+            throw new IOException("the log was not synced: an error interrupted the last write");
         }
         appender.endLog(clock.millis());
     }
