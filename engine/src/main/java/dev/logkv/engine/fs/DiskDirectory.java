@@ -309,8 +309,7 @@ final class DiskDirectory implements Directory {
     public synchronized void share() throws IOException {
         NamedLock taken = await(RangeLocks.READERS, Mode.SHARED, SHARE_ATTEMPTS);
         if (taken == null) {
-            throw new LogKVException.Locked(
-                    path, "by a process that does not let others read meanwhile");
+            throw new LogKVException.Locked(path, "by a process that is blocking readers");
         }
         try (NamedLock _ = readers) {
             readers = taken;

@@ -194,7 +194,7 @@ final class DiskFile implements StoreFile {
         try {
             stored.force();
         } catch (UncheckedIOException e) {
-            throw new IOException("cannot sync " + name + " to the device", e);
+            throw new IOException("cannot sync " + name + " to disk", e);
         }
     }
 

@@ -68,7 +68,7 @@ public final class FileFailure {
             return caused(failure, new NoSuchFileException(file, other, missing(file)));
         }
         if (failure instanceof AccessDeniedException) {
-            String help = "permission denied; give it to the user who runs this program";
+            String help = "permission denied; grant access to the user that runs this program";
             return caused(failure, new AccessDeniedException(file, other, help));
         }
         if (failure instanceof FileAlreadyExistsException) {

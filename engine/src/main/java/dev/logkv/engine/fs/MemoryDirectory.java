@@ -218,7 +218,8 @@ final class MemoryDirectory implements Directory {
                     content.wait();
                 }
             } catch (InterruptedException e) {
-                throw new InterruptedIOException("interrupted while a file was changed");
+                throw new InterruptedIOException(
+                        "interrupted while waiting for the writer to recycle a file");
             }
             content.readers.add(this);
         }

@@ -48,7 +48,7 @@ public final class MemoryFileSystem implements FileSystem {
     @Override
     public Directory openDirectory(Path path, @Nullable Directory like) {
         throw new UnsupportedOperationException(
-                "this store is in memory, and has no directories beside it: " + path);
+                "an in-memory store cannot use another directory: " + path);
     }
 
     @Override

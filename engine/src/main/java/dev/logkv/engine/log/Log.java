@@ -252,7 +252,7 @@ public final class Log {
      */
     public void takeBack(End end) throws IOException {
         if (end.segment() != active) {
-            throw new IllegalStateException("the log goes on in another segment");
+            throw new IllegalStateException("cannot roll back across a segment boundary");
         }
         active.takeBack(end.usedBytes(), end.checksum());
         endStage();
@@ -377,7 +377,8 @@ public final class Log {
     public Segment roll(BlankSegment blank, LogAnchor next, long nowMillis) {
         Segment sealed = active;
         if (stagedBytes > 0) {
-            throw new IllegalStateException(stagedBytes + " bytes are staged");
+            throw new IllegalStateException(
+                    "cannot roll: " + stagedBytes + " bytes are still staged");
         }
         if (blank.number() != next.number() || next.number() != sealed.header().number() + 1) {
             throw new IllegalStateException(

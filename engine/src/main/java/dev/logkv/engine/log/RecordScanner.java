@@ -154,34 +154,35 @@ public final class RecordScanner {
         offset = end;
         load(offset, Math.min(offset + RecordFormat.HEADER_BYTES, limit));
         if (offset + RecordFormat.HEADER_BYTES > limit) {
-            return stopAt("the file ends", Zeros.isZero(bytes, offset, limit));
+            return stopAt("end of file", Zeros.isZero(bytes, offset, limit));
         }
         int length = bytes.get(Layouts.U32, offset + RecordFormat.LENGTH);
         if (length == 0) {
             boolean zeros = Zeros.isZero(bytes, offset, offset + RecordFormat.HEADER_BYTES);
-            return stopAt(zeros ? "no record" : "a record without length", zeros);
+            return stopAt(zeros ? "no record" : "invalid record length 0", zeros);
         }
         if (length < RecordFormat.HEADER_BYTES || length > limit - offset) {
-            return stopAt("a record of " + Integer.toUnsignedString(length) + " bytes", false);
+            return stopAt("invalid record length " + Integer.toUnsignedString(length), false);
         }
         int expected = bytes.get(Layouts.U32, offset + RecordFormat.CHECKSUM);
         int actual = checksum(offset, length);
         if (actual != expected) {
             return stopAt(
-                    "record checksum is %08x, its bytes give %08x".formatted(expected, actual),
+                    "record checksum mismatch (stored %08x, computed %08x)"
+                            .formatted(expected, actual),
                     false);
         }
         long sequence = sequence(offset);
         if (sequence != nextSequence) {
             return stopAt(
-                    "a record with sequence number %s, expected %s"
+                    "wrong record sequence number (found %s, expected %s)"
                             .formatted(sequence, nextSequence),
                     false);
         }
         int count =
                 Operation.countChecked(bytes, offset + RecordFormat.HEADER_BYTES, offset + length);
         if (count < 0) {
-            return stopAt("a record whose operations cannot be decoded", false);
+            return stopAt("the record's operations cannot be decoded", false);
         }
         operations = count;
         nextSequence += count;

@@ -354,7 +354,7 @@ public final class Segment {
 
     private static void checkCleared(int recordBytes) {
         if (recordBytes != 0) {
-            throw new IllegalStateException("a record that was refused cannot be taken back");
+            throw new IllegalStateException("cannot roll back a failed append to the log");
         }
     }
 

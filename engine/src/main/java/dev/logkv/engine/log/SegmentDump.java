@@ -47,7 +47,7 @@ public final class SegmentDump {
         }
         if (bytes.byteSize() >= SegmentHeader.BYTES && SegmentHeader.isRecycled(bytes)) {
             text.line(
-                    "%s: log segment, made of an older one, without a header yet, %,d bytes",
+                    "%s: log segment, recycled, without a header yet, %,d bytes",
                     name, bytes.byteSize());
             return;
         }
@@ -102,7 +102,7 @@ public final class SegmentDump {
                     record.offset(), length, time, record.firstSequence(), record.operations());
         }
         text.line(
-                "              durable before it: log position %,d; it is at %,d",
+                "              log durable up to position %,d; record at position %,d",
                 record.durablePosition(), header.basePosition() + record.offset());
         for (long at = record.operationsFrom(); at < record.end(); at = operation.end()) {
             text.line("              %s", OperationText.of(operation.at(bytes, at)));

@@ -47,7 +47,10 @@ public record SegmentImage(
                 throw new LogKVException.Corruption(
                         file.name(),
                         BYTES_MAX,
-                        String.format(Locale.ROOT, "a segment cannot have %,d bytes", size));
+                        String.format(
+                                Locale.ROOT,
+                                "the file has %,d bytes, which exceeds the maximum segment size",
+                                size));
             }
             file.read(
                     0, MemorySegment.ofArray(new byte[HEAD_BYTES])); // a fault would read megabytes

@@ -68,8 +68,8 @@ final class LinkedSegments {
             throw new LogKVException.OutOfSpace(
                     String.format(
                             Locale.ROOT,
-                            "%,d bytes are free in %s, and %s needs %,d for a copy of its own,"
-                                    + " because another directory has the same file: free some space",
+                            "%,d bytes are free in %s, but %s needs %,d for a private copy,"
+                                    + " because it is hard-linked from another directory; free some space",
                             free,
                             directory.path(),
                             linked.name(),

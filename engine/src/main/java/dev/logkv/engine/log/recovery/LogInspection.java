@@ -101,7 +101,7 @@ public final class LogInspection {
         return new LogKVException.Corruption(
                 SegmentFiles.name(anchor.number()),
                 0,
-                "the file is missing, and the log begins with it");
+                "the file is missing; it is the first segment of the log");
     }
 
     private static LogKVException.Corruption missing(long number) {
@@ -189,7 +189,7 @@ public final class LogInspection {
         if (anchor.equals(LogAnchor.FIRST) && scanned.isEmpty()) {
             // The first segment's header was durable before the store was first opened.
             SegmentHeader unexpected = image.header();
-            throw new IllegalStateException("a header that is not whole was read: " + unexpected);
+            throw new IllegalStateException("a corrupt header passed validation: " + unexpected);
         }
         if (!scanned.isEmpty()) {
             // A bad header must not hide invalid bytes in the previous segment, or their witnesses.
@@ -203,7 +203,7 @@ public final class LogInspection {
                             scanned.isEmpty()
                                     ? anchor.basePosition()
                                     : scanned.getLast().endPosition(),
-                            "the header of the segment is damaged or incomplete");
+                            "invalid or incomplete segment header");
         }
     }
 
@@ -214,7 +214,8 @@ public final class LogInspection {
             throw new LogKVException.Corruption(
                     SegmentFiles.name(header.number()),
                     0,
-                    "the log has to begin at %s, and its header says %s".formatted(anchor, found));
+                    "the segment header does not match the start of the log in the manifest: expected %s, found %s"
+                            .formatted(anchor, found));
         }
     }
 
@@ -223,7 +224,9 @@ public final class LogInspection {
         RecordScanner end = previous.scanner();
         if (header.previousNumber() == previous.header().number()
                 && header.previousBytes() > end.end()) {
-            damage = damageAtEnd(previous, end.stop() + ", and the next segment follows");
+            damage =
+                    damageAtEnd(
+                            previous, end.stop() + ", but the log continues in the next segment");
             return false;
         }
         boolean linked =
@@ -264,9 +267,9 @@ public final class LogInspection {
             throw new LogKVException.Corruption(
                     last.image().name(),
                     scanner.end(),
-                    "the file was copied while the store used it again, for segment %s. A part of the"
+                    "the file was copied while the store recycled it as segment %s. Part of the"
                                     .formatted(scanner.laterUse())
-                            + " log is missing in this copy: copy an open store with checkpoint, or"
+                            + " log is missing from this copy; use a checkpoint to copy an open store, or"
                             + " close it first");
         }
         return isFollowed;
@@ -293,7 +296,7 @@ public final class LogInspection {
                     damage.offset(),
                     "%s. These bytes were durable: a later record says that the log was synced up to"
                                     .formatted(damage.reason())
-                            + " position %s, and the damage is at position %s. Nothing was changed"
+                            + " position %s, and the corruption is at position %s. Nothing was changed"
                                     .formatted(witnessed, damage.position()));
         }
     }

@@ -99,7 +99,7 @@ public final class LogSalvage {
             lost(
                     SegmentFiles.name(expected),
                     0,
-                    "the file is missing, and the log begins with it",
+                    "the file is missing; it is the first segment of the log",
                     NEVER_TORN);
         }
         for (SegmentImage image : images) {
@@ -178,7 +178,7 @@ public final class LogSalvage {
             lost(
                     image.name(),
                     0,
-                    "the header of the segment is damaged or incomplete",
+                    "invalid or incomplete segment header",
                     isFirst ? NEVER_TORN : nextPosition);
             return assumed;
         }
@@ -231,7 +231,7 @@ public final class LogSalvage {
                 }
                 continues = false;
                 if (!isFollowed) {
-                    String problem = scanner.stop() + ", and the next segment follows";
+                    String problem = scanner.stop() + ", but the log continues in the next segment";
                     end = new Place(image.name(), stopped, problem, position);
                     nextPosition = position;
                     return;
@@ -267,7 +267,11 @@ public final class LogSalvage {
         } else if (missing > 0) {
             Place place =
                     end == null
-                            ? new Place(file, 0, "the log before it is not complete", NEVER_TORN)
+                            ? new Place(
+                                    file,
+                                    0,
+                                    "the log is incomplete before this segment",
+                                    NEVER_TORN)
                             : end;
             found.add(new Missing(place, missing));
         }

@@ -159,7 +159,7 @@ final class TornTailRepair {
         sink.segment(header, image.bytes());
         RecordScanner scanner = new RecordScanner(image, header);
         if (scanner.next()) {
-            throw new IllegalStateException("a record in " + image.name() + " after zeros");
+            throw new IllegalStateException(image.name() + " has a record after it was zeroed");
         }
         return new LogInspection.Scanned(image, header, scanner);
     }

@@ -44,7 +44,7 @@ public record Hold(
     public Hold {
         if (bytesMax < 0 || ageMillisMax < 0) {
             throw new IllegalArgumentException(
-                    "a hold of %s bytes for %s ms; neither is below 0"
+                    "hold limits are %s bytes and %s ms; neither may be negative"
                             .formatted(bytesMax, ageMillisMax));
         }
     }

@@ -39,7 +39,7 @@ final class HoldFiles {
     static String name(String hold) {
         if (!isName(hold)) {
             throw new IllegalArgumentException(
-                    "'%s' cannot be the name of a hold: that is text of 1 to %s bytes in UTF-8"
+                    "invalid hold name '%s'; must be text of 1 to %s bytes in UTF-8"
                             .formatted(hold, NAME_BYTES_MAX));
         }
         boolean isDevice = DEVICE.matcher(hold).matches();

@@ -56,7 +56,8 @@ final class HoldFormat {
     static Hold read(MemorySegment bytes, String file, String name) {
         Envelope.check(bytes, file, Envelope.KIND_HOLD, VERSION, BYTES, NO_NUMBER);
         if (bytes.get(Layouts.U64, BYTES_MAX) < 0 || bytes.get(Layouts.U64, AGE_MILLIS_MAX) < 0) {
-            throw new LogKVException.Corruption(file, BYTES_MAX, "a limit is below 0");
+            throw new LogKVException.Corruption(
+                    file, BYTES_MAX, "the hold's size or age limit is negative");
         }
         return new Hold(
                 name,

@@ -53,7 +53,7 @@ final class HoldWatch {
                 found.add(Hold.create(name, Hold.NO_BRANCH, Hold.NO_BRANCH, BEGINNING, 0));
                 if (told.add(name)) {
                     faults.accept(
-                            "the hold '%s' cannot be read, and keeps as much of the log as it may: make it anew, or delete its file. %s"
+                            "the hold '%s' cannot be read, so the log is kept up to the default size and age limits; recreate the hold or delete its file. %s"
                                     .formatted(
                                             name,
                                             e instanceof LogKVException ? e.getMessage() : e));

@@ -22,10 +22,10 @@ public final class LogGap extends IOException {
 
     private LogGap(LogPosition wanted, @Nullable LogPosition first, boolean isReplaced) {
         super(
-                "the log is gone from operation %s on%s"
+                "the log no longer has the operations from sequence number %s%s"
                         .formatted(
                                 wanted.nextSequence(),
-                                first == null ? "" : " up to " + first.nextSequence()));
+                                first == null ? " on" : "; it resumes at " + first.nextSequence()));
         this.wanted = wanted;
         this.first = first;
         this.isReplaced = isReplaced;

@@ -268,12 +268,17 @@ public final class SegmentFactory {
         return new LogKVException.OutOfSpace(
                 String.format(
                         Locale.ROOT,
-                        "%,d bytes are free in %s, and the store needs %,d to go on%s: delete some"
-                                + " of its entries, or free some space on the device",
+                        "%,d bytes are free in %s, but the store needs %,d to continue%s; delete"
+                                + " some entries or free some disk space",
                         free,
                         directory.path(),
                         capacity + left,
-                        isFloor ? String.format(Locale.ROOT, ", with a floor of %,d", left) : ""),
+                        isFloor
+                                ? String.format(
+                                        Locale.ROOT,
+                                        " (including the free-space floor of %,d)",
+                                        left)
+                                : ""),
                 cause);
     }
 

@@ -142,7 +142,7 @@ public final class LogFollower implements AutoCloseable {
             throw new LogKVException.Corruption(
                     image.name(),
                     0,
-                    "the log has to go on at %s of store %s, and the header says %s of %s"
+                    "the segment header does not continue the log: expected %s of store %s, found %s of store %s"
                             .formatted(expected, storeId, LogAnchor.at(header), header.storeId()));
         }
         if (header.capacity() != image.bytes().byteSize()) {

@@ -287,8 +287,7 @@ final class LogWalk implements AutoCloseable {
         }
         LogPosition later = LogGap.resume(files, position());
         if (later.segment() == number()) {
-            throw damage(
-                    SegmentFiles.name(number() + 1), 0, "the header of the segment is damaged");
+            throw damage(SegmentFiles.name(number() + 1), 0, "invalid segment header");
         }
         replace(open(later));
         return true;
@@ -327,7 +326,7 @@ final class LogWalk implements AutoCloseable {
         RecordScanner end = opened.scanner();
         if (end.end() != next.previousBytes()) {
             throw damage(
-                    "%s, and the next segment follows after offset %s"
+                    "%s, but the next segment's header says that this one ends at offset %s"
                             .formatted(end.stop(), next.previousBytes()));
         }
         boolean continues = next.isAfterLoad() || LogGap.continues(next, position());

@@ -91,7 +91,10 @@ public final class ValueSegment {
                 throw new LogKVException.Corruption(
                         file.name(),
                         SegmentImage.BYTES_MAX,
-                        String.format(Locale.ROOT, "a segment cannot have %,d bytes", size));
+                        String.format(
+                                Locale.ROOT,
+                                "the file has %,d bytes, which exceeds the maximum segment size",
+                                size));
             }
             return new ValueSegment(id, file.map(size, false, arena), arena, residency, fresh);
         } catch (Throwable failure) {
@@ -203,7 +206,7 @@ public final class ValueSegment {
                     offset,
                     String.format(
                             Locale.ROOT,
-                            "a table points to a value of %,d bytes there, in a file of %,d",
+                            "a table points to a value of %,d bytes at this offset, which is out of bounds in a file of %,d bytes",
                             length,
                             bytes.byteSize()));
         }
