@@ -204,7 +204,8 @@ public final class Compactor {
         } catch (RuntimeException | InternalError failure) {
             if (MappedReads.isFault(failure)) {
                 throw new IOException(
-                        "cannot read one of the tables %s, or a value of theirs".formatted(inputs),
+                        "cannot read one of the tables %s, or a value that they point to"
+                                .formatted(inputs),
                         failure);
             }
             if (failure instanceof IllegalStateException unexpected) {
@@ -267,7 +268,7 @@ public final class Compactor {
                 throw new IllegalStateException(
                         String.format(
                                 Locale.ROOT,
-                                "%,d operations were taken from tables %s, but of %,d it was decided: %s",
+                                "read %,d operations from tables %s, but accounted for %,d: %s",
                                 inputs.taken(),
                                 inputs,
                                 tally.read(),

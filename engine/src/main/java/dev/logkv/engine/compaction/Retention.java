@@ -99,7 +99,7 @@ public final class Retention {
             throw new IllegalStateException(
                     String.format(
                             Locale.ROOT,
-                            "operation %,d on a key came after operation %,d",
+                            "versions of a key are out of order: sequence number %,d came after %,d",
                             sequence,
                             lastSequence));
         } else if (stripe == lastStripe && stripe < stripes.count()) {
@@ -138,7 +138,7 @@ public final class Retention {
                             keyBytes);
         }
         if (order < 0) {
-            throw new IllegalStateException("operations came out of the order of their keys");
+            throw new IllegalStateException("operations are not in key order");
         }
         return order > 0;
     }

@@ -20,14 +20,15 @@ final class Stripes {
      */
     Stripes(long[] snapshots) {
         if (snapshots.length == 0) {
-            throw new IllegalArgumentException("no snapshot, at least the visible sequence number");
+            throw new IllegalArgumentException(
+                    "snapshots is empty; must contain at least the visible sequence number");
         }
         for (int i = 1; i < snapshots.length; i++) {
             if (snapshots[i] < snapshots[i - 1]) {
                 throw new IllegalArgumentException(
                         String.format(
                                 Locale.ROOT,
-                                "snapshot %,d after %,d",
+                                "snapshots must be ascending, but %,d follows %,d",
                                 snapshots[i],
                                 snapshots[i - 1]));
             }

@@ -187,7 +187,7 @@ final class TableInput implements EntryCursor {
             throw new IllegalStateException(
                     String.format(
                             Locale.ROOT,
-                            "%s has given %,d operations from %s on, but says that there are %,d",
+                            "%s returned %,d operations starting at %s, but the manifest records %,d",
                             table.name(),
                             read,
                             meta.cutFrom() == null ? "its beginning" : meta.cutFrom(),
@@ -200,7 +200,7 @@ final class TableInput implements EntryCursor {
 
     private IllegalStateException outside() {
         return new IllegalStateException(
-                "%s has given %s, which is not between %s and %s"
+                "%s returned %s, which is not between %s and %s"
                         .formatted(
                                 table.name(),
                                 BucketKey.of(operation()),
@@ -210,7 +210,8 @@ final class TableInput implements EntryCursor {
 
     private TableCursor opened() {
         if (cursor == null) {
-            throw new IllegalStateException("before the first operation of " + table.name());
+            throw new IllegalStateException(
+                    "the cursor is before the first operation of " + table.name());
         }
         return cursor;
     }

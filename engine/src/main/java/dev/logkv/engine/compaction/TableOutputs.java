@@ -112,7 +112,7 @@ public final class TableOutputs implements AutoCloseable {
             throw new IllegalStateException(
                     String.format(
                             Locale.ROOT,
-                            "tables %s have %,d operations, but %,d were to be written: %s",
+                            "tables %s have %,d operations, but %,d were kept: %s",
                             tables.stream().map(TableMeta::number).toList(),
                             written,
                             retention.tally().written(),

@@ -36,7 +36,7 @@ final class BlockIndex {
         for (int block = 0; block < blocks; block++) {
             if (!isPlausible(block, footer.locatorOffset()) || !hasSeparator(block)) {
                 throw new LogKVException.Corruption(
-                        name, offset, "the index does not tell where block " + block + " is");
+                        name, offset, "the index has an invalid entry for block " + block);
             }
         }
     }

@@ -88,13 +88,13 @@ final class BlockSearch {
         }
         if (known == null ? descriptorsEndWithFile : entries < known.entries()) {
             lost(
-                    "the file ends before it says where the rest of its data is",
+                    "the file is truncated, and the rest of its data cannot be located",
                     known == null ? Loss.UNKNOWN : known.entries() - entries);
         }
         if (known == null || known.rangeDeletions() > 0) {
             lost(
-                    "its range deletions cannot be found without its footer; what they deleted may"
-                            + " be there again",
+                    "its range deletions cannot be found without its footer; the keys that they"
+                            + " deleted may reappear",
                     known == null ? Loss.UNKNOWN : known.rangeDeletions());
         }
         return found;

@@ -183,7 +183,7 @@ final class Blocks {
             compressor.decompress(stored, stored.length, data, data.length);
         } catch (RuntimeException e) {
             throw new LogKVException.Corruption(
-                    name, offset, part(block) + " does not decompress: " + e);
+                    name, offset, part(block) + " cannot be decompressed: " + e);
         }
         MemorySegment bytes = Arena.ofAuto().allocate(data.length);
         MemorySegment.copy(data, 0, bytes, ValueLayout.JAVA_BYTE, 0, data.length);

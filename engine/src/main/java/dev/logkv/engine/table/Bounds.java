@@ -48,7 +48,7 @@ final class Bounds {
      */
     static BucketKey read(MemorySegment bytes, long offset, long end, String name) {
         if (end - offset < HEAD_BYTES) {
-            throw new LogKVException.Corruption(name, offset, "the bounds end within a place");
+            throw new LogKVException.Corruption(name, offset, "a key bound is truncated");
         }
         int bucket = bytes.get(Layouts.U32, offset);
         int keyBytes = bytes.get(Layouts.U32, offset + KEY_BYTES);
@@ -58,7 +58,7 @@ final class Bounds {
                     offset,
                     String.format(
                             Locale.ROOT,
-                            "a place in bucket %d with a key of %,d bytes",
+                            "invalid key bound: bucket %d, key of %,d bytes",
                             bucket,
                             keyBytes));
         }

@@ -44,7 +44,7 @@ final class EntryLayout {
                 throw new LogKVException.Corruption(
                         name,
                         index.offset(block),
-                        "entry %s of data block %s does not parse".formatted(i, block));
+                        "entry %s of data block %s is malformed".formatted(i, block));
             }
             at = next;
         }

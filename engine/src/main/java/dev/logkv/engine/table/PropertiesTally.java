@@ -72,7 +72,7 @@ final class PropertiesTally {
             upper = upper == null || deletion.to().compareTo(upper) > 0 ? deletion.to() : upper;
         }
         if (lower == null || upper == null) {
-            throw new IllegalStateException("a table of nothing");
+            throw new IllegalStateException("a table must have an entry or a range deletion");
         }
         return new TableProperties(
                 entries,

@@ -41,7 +41,7 @@ final class ReferencesSection {
         long last = 0;
         for (long at = from; at < end; at += ENTRY_BYTES) {
             if (end - at < ENTRY_BYTES) {
-                throw new LogKVException.Corruption(name, at, "the references end within one");
+                throw new LogKVException.Corruption(name, at, "a value reference is truncated");
             }
             ValueReference reference =
                     new ValueReference(
@@ -49,7 +49,8 @@ final class ReferencesSection {
                             bytes.get(Layouts.U64, at + COUNT),
                             bytes.get(Layouts.U64, at + BYTES));
             if (reference.segment() <= last || reference.count() < 1 || reference.bytes() < 0) {
-                throw new LogKVException.Corruption(name, at, "no reference can be " + reference);
+                throw new LogKVException.Corruption(
+                        name, at, "invalid value reference: " + reference);
             }
             references.add(reference);
             last = reference.segment();

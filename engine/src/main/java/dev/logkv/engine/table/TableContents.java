@@ -130,7 +130,7 @@ final class TableContents {
         try {
             return search(hash, bucket, key, sequenceMax);
         } catch (IndexOutOfBoundsException outside) {
-            throw misled("out of the blocks");
+            throw misled("points outside the data blocks");
         } catch (LogKVException.Corruption cause) {
             return findByIndex(cause, new BucketKey(bucket, key), sequenceMax);
         }
@@ -201,7 +201,9 @@ final class TableContents {
             return place == OTHER_KEY ? Table.ABSENT : place;
         } catch (IndexOutOfBoundsException outside) {
             throw new LogKVException.Corruption(
-                    name, index.offset(block), "block %s leads out of itself".formatted(block));
+                    name,
+                    index.offset(block),
+                    "block %s has an offset or length that is out of bounds".formatted(block));
         }
     }
 
@@ -245,7 +247,7 @@ final class TableContents {
             }
             line = locator.next(line);
             if (line == home) {
-                throw misled("round and round");
+                throw misled("has an overflow chain that never ends");
             }
         }
     }
@@ -288,13 +290,12 @@ final class TableContents {
             long place = newest(guess, bucket, key, sequenceMax);
             return place == OTHER_KEY ? Table.ABSENT : place;
         } catch (IndexOutOfBoundsException outside) {
-            throw misled("out of the blocks");
+            throw misled("points outside the data blocks");
         }
     }
 
-    private LogKVException.Corruption misled(String where) {
-        return new LogKVException.Corruption(
-                name, locator.pageOffset(0), "the locator leads " + where);
+    private LogKVException.Corruption misled(String problem) {
+        return new LogKVException.Corruption(name, locator.pageOffset(0), "the locator " + problem);
     }
 
     boolean isMemoryScarce() {
@@ -389,7 +390,7 @@ final class TableContents {
         // The end of this block's entries would be a stricter limit, but reading it from the index
         // would cost every read another cache miss.
         if (next > (base == Blocks.COMPRESSED ? bytes.byteSize() : blocksEnd)) {
-            throw misled("to what is no entry of block " + block);
+            throw misled("points to an invalid entry in block " + block);
         }
         return sequence <= sequenceMax ? place : older(block, next, bucket, key, sequenceMax);
     }
@@ -401,9 +402,8 @@ final class TableContents {
         long entry = fromEntry;
         int first = from;
         int step = 1;
-        while (step
-                > 0) { // many snapshots keep many versions: use exponential search over their
-                       // blocks
+        while (step > 0) { // many snapshots keep many versions: use exponential search over their
+            // blocks
             boolean isTooNew = startsTooNew(first + step, bucket, key, sequenceMax);
             first += isTooNew ? step : 0;
             step = isTooNew ? 2 * step : step / 2;

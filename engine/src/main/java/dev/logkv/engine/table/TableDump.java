@@ -48,7 +48,7 @@ public final class TableDump {
             Table table = Table.of(bytes, file.name(), number, storeId, null);
             new TableDump(out, table).dump(bytes);
             table.verify();
-            out.append("every part is whole\n");
+            out.append("every part is intact\n");
         } catch (InternalError e) {
             throw new IOException("cannot read " + file.name(), e);
         }

@@ -231,7 +231,7 @@ record TableFooter(
             throw new LogKVException.Corruption(
                     name,
                     base,
-                    "the footer is of store %s, expected %s"
+                    "the footer belongs to store %s, expected %s"
                             .formatted(Envelope.storeId(bytes), storeId));
         }
         return bytes;

@@ -83,7 +83,7 @@ final class TableInspection {
             problems.accept(
                     unknownLoss(
                             corruption(
-                                    0, "its parts do not fit together: " + outside.getMessage())));
+                                    0, "its sections are inconsistent: " + outside.getMessage())));
         }
         return new Table.Entries(entriesBefore, entriesAfter);
     }
@@ -164,7 +164,7 @@ final class TableInspection {
         if (!found.equals(footer.properties()) || keys != footer.keys()) {
             throw corruption(
                     footer.offset(),
-                    "the footer says %s, %s keys; there are %s, %s keys"
+                    "the footer records %s, %s keys; the table contains %s, %s keys"
                             .formatted(footer.properties(), footer.keys(), found, keys));
         }
     }
@@ -173,14 +173,18 @@ final class TableInspection {
     private void block(TableContents contents, int block, long expectedOffset) {
         BlockIndex index = contents.index();
         if (index.offset(block) != expectedOffset) {
-            throw corruption(expectedOffset, "data block %s begins elsewhere".formatted(block));
+            throw corruption(
+                    expectedOffset,
+                    "data block %s does not start at the expected offset".formatted(block));
         }
         long base = contents.blocks().base(block);
         MemorySegment bytes = contents.bytes(block, base);
         long start = TableContents.start(base);
         BucketKey separator = index.separator(block);
         if (last != null && last.compareTo(separator) > 0) {
-            throw corruption(index.offset(block), "the separator is before the last block");
+            throw corruption(
+                    index.offset(block),
+                    "the block's separator sorts before the previous block's last key");
         }
         long at = start;
         long before = 0;
@@ -188,7 +192,8 @@ final class TableInspection {
             long next = Operation.endOf(bytes, EntryLayout.operation(bytes, at));
             entry(contents, block, (int) (at - start), bytes, at, next);
             if (i == 0 && last != null && separator.compareTo(last) > 0) {
-                throw corruption(index.offset(block), "the separator is behind the first key");
+                throw corruption(
+                        index.offset(block), "the block's separator sorts after its first key");
             }
             before += isCutOff(operation) ? 1 : 0;
             at = next;
@@ -221,7 +226,7 @@ final class TableInspection {
         if (order < 0) {
             keys++;
             if (locatorIsWhole && !leadsTo(contents, place, LocatorLayout.place(block, offset))) {
-                throw corruption(footer.locatorOffset(), "the locator does not lead to " + place);
+                throw corruption(footer.locatorOffset(), "the locator does not point to " + place);
             }
         }
         first = first == null ? place : first;
@@ -259,7 +264,9 @@ final class TableInspection {
             }
         }
         if (slots != keys) {
-            throw corruption(footer.locatorOffset(), "%s slots for %s keys".formatted(slots, keys));
+            throw corruption(
+                    footer.locatorOffset(),
+                    "the locator has %s slots for %s keys".formatted(slots, keys));
         }
     }
 

@@ -151,7 +151,7 @@ public final class TableSalvage implements EntryCursor {
             if (found.equals(storeId)) {
                 return true;
             }
-            losses.accept(Loss.anywhere(name, 0, "its header is of store " + found, 0));
+            losses.accept(Loss.anywhere(name, 0, "its header belongs to store " + found, 0));
         } catch (LogKVException.Corruption problem) {
             losses.accept(Loss.anywhere(name, problem.offset(), problem.problem(), 0));
         }
@@ -167,7 +167,7 @@ public final class TableSalvage implements EntryCursor {
                     new Loss(
                             name,
                             problem.offset(),
-                            problem.problem() + "; what they deleted may be there again",
+                            problem.problem() + "; the keys that they deleted may reappear",
                             properties.rangeDeletions(),
                             properties.first(),
                             properties.last()));
@@ -231,7 +231,7 @@ public final class TableSalvage implements EntryCursor {
                 throw new LogKVException.Corruption(
                         name,
                         footer.indexOffset(),
-                        "the index does not tell where block " + number + " is");
+                        "the index has an invalid entry for block " + number);
             }
             check(number);
             whole.set(number);

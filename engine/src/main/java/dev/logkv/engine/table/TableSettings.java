@@ -35,7 +35,7 @@ public record TableSettings(
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "blocks of %,d bytes, at least %,d and at most %,d",
+                            "blockBytes is %,d; must be between %,d and %,d",
                             blockBytes,
                             BLOCK_BYTES_MIN,
                             BLOCK_BYTES_MAX));

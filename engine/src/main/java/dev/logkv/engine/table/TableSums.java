@@ -39,7 +39,10 @@ final class TableSums {
     static void checkPadding(Table table, long from) {
         long to = table.footer().locatorOffset();
         if (to - from < 0 || to - from >= LocatorLayout.LINE_BYTES) {
-            throw corruption(table, from, "the locator begins at " + to);
+            throw corruption(
+                    table,
+                    from,
+                    "the locator starts at offset " + to + ", not right after the data blocks");
         }
         for (long at = from; at < to; at++) {
             if (table.bytes().get(Layouts.U8, at) != 0) {

@@ -93,7 +93,8 @@ public final class TableWriter implements AutoCloseable {
      */
     public void add(Operation operation, long sequence) throws IOException {
         if (operation.kind() == OperationKind.DELETE_RANGE) {
-            throw new IllegalStateException("a range deletion in the place of an operation");
+            throw new IllegalStateException(
+                    "a range deletion cannot be added as a point operation");
         }
         int headBytes = operation.headBytes(operation.kind());
         long operationBytes = operation.end() - operation.keyOffset() + headBytes;
@@ -173,7 +174,7 @@ public final class TableWriter implements AutoCloseable {
         boolean inOrder = order < 0 || (order == 0 && sequence < lastSequence);
         if (!inOrder || sequence < 0) {
             throw new IllegalStateException(
-                    "%s: an operation with sequence %s is out of order behind %s with %s"
+                    "%s: an operation with sequence %s is out of order after %s with sequence %s"
                             .formatted(file.name(), sequence, lastKey.toBucketKey(), lastSequence));
         }
         if (block.needsNewBlock(entryBytes)) {
@@ -203,7 +204,7 @@ public final class TableWriter implements AutoCloseable {
             throw new IllegalStateException(
                     String.format(
                             Locale.ROOT,
-                            "%s has %,d blocks, at most that many",
+                            "%s has reached the limit of %,d blocks",
                             file.name(),
                             LocatorLayout.BLOCKS_MAX));
         }
@@ -243,7 +244,7 @@ public final class TableWriter implements AutoCloseable {
      */
     public TableProperties finish(boolean isSynced) throws IOException {
         if (finished) {
-            throw new IllegalStateException(file.name() + " is finished");
+            throw new IllegalStateException(file.name() + " is already finished");
         }
         block.end();
         deletions.sort(DeletionsSection.ORDER);

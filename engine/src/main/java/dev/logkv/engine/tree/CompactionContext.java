@@ -100,7 +100,7 @@ public record CompactionContext(
         return new LogKVException.OutOfSpace(
                 String.format(
                         Locale.ROOT,
-                        "%,d bytes are free in %s, which is too little for %s: free some space on the device",
+                        "%,d bytes are free in %s, which is too little for %s: free some disk space",
                         freeBytes(),
                         directory.path(),
                         who),

@@ -181,9 +181,8 @@ public final class CompactionTask implements Task {
         context.leaks().look();
         context.tables().lookAtMemory();
         long asked =
-                requests
-                        .get(); // read before the version, which must be at least as new as the
-                                // request
+                requests.get(); // read before the version, which must be at least as new as the
+        // request
         boolean isShort = !context.diskBudget().makeRoom();
         long free = context.freeBytes();
         idle = isIdle();
@@ -347,7 +346,7 @@ public final class CompactionTask implements Task {
     private long awaitSpace() throws IOException {
         backlog = null;
         backlogRequest = requests.get(); // all pending requests fail
-        waiters.fail(context.outOfSpace("a merge"));
+        waiters.fail(context.outOfSpace("a compaction"));
         if (!context.state().view().hasSealed()) {
             context.spaceWait().exhausted();
         }

@@ -103,14 +103,17 @@ public final class LoadInstaller {
     private void withdraw(LogAnchor next, Throwable failure) {
         try {
             if (context.tables().version().log().equals(next)) {
-                throw new IllegalStateException("it could not be shown to readers");
+                throw new IllegalStateException(
+                        "the load is durable, but could not be made visible to readers");
             }
             context.tables().withdraw();
             loaded.delete(next.number() - 1);
         } catch (Throwable t) {
             failure.addSuppressed(t);
             context.health()
-                    .poison("a bulk load was stored in part: open the store again", failure);
+                    .poison(
+                            "a bulk load failed and could not be rolled back: reopen the store",
+                            failure);
         }
     }
 

@@ -162,7 +162,7 @@ final class EditFormat {
             case ADD_SEGMENT -> new VersionChange.AddSegment(in.number(), in.number());
             case MOVE_LOG -> new VersionChange.MoveLog(anchor(in));
             case BRANCH -> new VersionChange.Branch(new UUID(in.u64(), in.u64()));
-            default -> throw new EditInput.Malformed("a change of the unknown kind " + tag);
+            default -> throw new EditInput.Malformed("unknown kind of change: " + tag);
         };
     }
 
@@ -188,7 +188,7 @@ final class EditFormat {
         return switch (cut) {
             case WHOLE -> TableMeta.whole(number, properties);
             case CUT -> new TableMeta(number, properties, in.place(), in.number(), references(in));
-            default -> throw new EditInput.Malformed("a table with the unknown cut " + cut);
+            default -> throw new EditInput.Malformed("unknown cut flag of a table: " + cut);
         };
     }
 
@@ -198,7 +198,7 @@ final class EditFormat {
         for (long left = in.number(); left > 0; left--) {
             ValueReference reference = new ValueReference(in.number(), in.number(), in.number());
             if (reference.segment() <= last || reference.count() == 0) {
-                throw new EditInput.Malformed("references that are not in their order");
+                throw new EditInput.Malformed("value references are out of order or empty");
             }
             references.add(reference);
             last = reference.segment();

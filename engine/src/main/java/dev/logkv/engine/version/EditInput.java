@@ -63,13 +63,13 @@ final class EditInput {
                 return value;
             }
         }
-        throw new Malformed("a number that is not in its shortest form");
+        throw new Malformed("a varint is too long or not in its shortest form");
     }
 
     int number(int max) throws Malformed {
         long value = number();
         if (value > max) {
-            throw new Malformed("the number " + value + ", at most " + max);
+            throw new Malformed("a number is " + value + "; must be at most " + max);
         }
         return (int) value;
     }
@@ -85,7 +85,7 @@ final class EditInput {
 
     private void need(int count) throws Malformed {
         if (count > end - at) {
-            throw new Malformed("a change that goes on behind the end of its record");
+            throw new Malformed("a change extends past the end of its record");
         }
     }
 }

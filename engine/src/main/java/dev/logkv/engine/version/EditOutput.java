@@ -33,7 +33,7 @@ final class EditOutput {
      */
     void number(long value) {
         if (value < 0) {
-            throw new IllegalStateException("the edit has the negative number " + value);
+            throw new IllegalStateException("cannot encode a negative number in an edit: " + value);
         }
         long rest = value;
         for (; rest > 0x7f; rest >>>= 7) {

@@ -48,7 +48,7 @@ public final class LogReach {
         if (!isWhole) {
             throw FileFailure.missing(
                     directory.path().resolve(SegmentFiles.name(next)),
-                    "the log begins later by now");
+                    "the writer has flushed and deleted this segment");
         }
     }
 }

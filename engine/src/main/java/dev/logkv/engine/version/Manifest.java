@@ -108,7 +108,7 @@ public final class Manifest implements AutoCloseable {
         long newest = StoredManifest.newestNumber(directory);
         if (newest > 0) {
             throw new IllegalStateException(
-                    directory.path() + " has a manifest: " + ManifestFiles.name(newest));
+                    directory.path() + " already has a manifest: " + ManifestFiles.name(newest));
         }
         Manifest manifest = new Manifest(directory, storeId, hashSeed, roomBytes, version, newest);
         manifest.roll();
@@ -260,9 +260,8 @@ public final class Manifest implements AutoCloseable {
      */
     public synchronized void rollBegun() throws IOException {
         checkOpen();
-        directory
-                .sync(); // otherwise a crash could keep the manifest but lose the first segment's
-                         // name
+        directory.sync(); // otherwise a crash could keep the manifest but lose the first segment's
+        // name
         Version begun = version.withBegunLog();
         begin(begun);
         version = begun;

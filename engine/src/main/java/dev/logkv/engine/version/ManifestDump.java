@@ -96,7 +96,7 @@ public final class ManifestDump {
                     "              run %d, level %d%s, tables %,d",
                     run.id(),
                     run.level(),
-                    run.into() == 0 ? "" : ", being merged into run " + run.into(),
+                    run.into() == 0 ? "" : ", being compacted into run " + run.into(),
                     run.tables().size());
             for (TableMeta table : run.tables()) {
                 out.line("              table %d in run %d", table.number(), run.id());
@@ -114,7 +114,9 @@ public final class ManifestDump {
                     out.line(
                             "              run %d %s",
                             id,
-                            into == 0 ? "is not merged any more" : "is merged into run " + into);
+                            into == 0
+                                    ? "is no longer being compacted"
+                                    : "is being compacted into run " + into);
             case VersionChange.AddTable(long run, TableMeta table) -> {
                 out.line("              add table %d to run %d", table.number(), run);
                 table(table);

@@ -92,7 +92,10 @@ final class ManifestFile implements AutoCloseable {
         long size = file.size();
         if (size > Integer.MAX_VALUE - Long.BYTES) {
             throw new LogKVException.Corruption(
-                    file.name(), 0, String.format(Locale.ROOT, "no manifest has %,d bytes", size));
+                    file.name(),
+                    0,
+                    String.format(
+                            Locale.ROOT, "the file has %,d bytes, too many for a manifest", size));
         }
         byte[] bytes = new byte[(int) size];
         long read = file.read(0, MemorySegment.ofArray(bytes));

@@ -62,7 +62,7 @@ record ManifestHeader(UUID storeId, long number, long hashSeed, long capacity) {
                     Math.min(capacity, bytes.length),
                     String.format(
                             Locale.ROOT,
-                            "the file has %,d bytes, and its header says %,d",
+                            "the file has %,d bytes, but its header says %,d",
                             bytes.length,
                             capacity));
         }

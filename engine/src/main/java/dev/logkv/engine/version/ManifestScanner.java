@@ -95,20 +95,19 @@ final class ManifestScanner {
     /** Returns why there is no valid record at an offset, or an empty string if there is one. */
     private String problemAt(int at) {
         if (at + ManifestRecord.BYTES_MIN > bytes.length) {
-            return "the file ends";
+            return "the end of the file";
         }
         int length = length(at);
         if (length < ManifestRecord.BYTES_MIN || length > bytes.length - at) {
             return length == 0
                     ? "no record"
-                    : "a record of " + Integer.toUnsignedString(length) + " bytes";
+                    : "an invalid record length of " + Integer.toUnsignedString(length) + " bytes";
         }
         int expected = fields.get(Layouts.U32, at + ManifestRecord.CHECKSUM);
         int actual = ManifestRecord.checksum(header, at, bytes, at, length);
         return expected == actual
                 ? ""
-                : "wrong checksum of the record: stored %08x, computed %08x"
-                        .formatted(expected, actual);
+                : "wrong record checksum: stored %08x, computed %08x".formatted(expected, actual);
     }
 
     private int length(int at) {

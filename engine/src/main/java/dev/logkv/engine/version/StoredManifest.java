@@ -107,7 +107,7 @@ public record StoredManifest(
     /** Returns the error for a reader that finds a file of another store or branch. */
     public static LogKVException.Corruption replaced(String file) {
         return new LogKVException.Corruption(
-                file, 0, "another store has taken the place of this one: open it anew");
+                file, 0, "another store has replaced this one: reopen it");
     }
 
     /**
@@ -122,7 +122,7 @@ public record StoredManifest(
             throw new LogKVException.Corruption(
                     ManifestFiles.name(1),
                     0,
-                    "the manifest, which lists the other files of the store, is missing; %s is there"
+                    "the manifest, which lists the other files of the store, is missing, although %s exists"
                             .formatted(data.get()));
         }
     }

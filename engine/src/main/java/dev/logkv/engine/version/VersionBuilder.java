@@ -80,7 +80,7 @@ final class VersionBuilder {
                 id,
                 level,
                 Version.BOTTOM);
-        require(!runs.containsKey(id), "run %d cannot be added: there is one already", id);
+        require(!runs.containsKey(id), "run %d cannot be added: it already exists", id);
         for (RunBuilder other : runs.values()) {
             require(
                     other.level != level || level != Version.BOTTOM,
@@ -110,13 +110,13 @@ final class VersionBuilder {
         require(number >= 1, "table %d cannot be added: numbers begin with 1", number);
         require(
                 properties.first().compareTo(properties.last()) <= 0,
-                "table %d cannot be added: it begins at %s and ends before, at %s",
+                "table %d cannot be added: its first key %s is after its last key %s",
                 number,
                 properties.first(),
                 properties.last());
         require(
                 properties.entries() >= 0 && properties.entries() + properties.rangeDeletions() > 0,
-                "table %d cannot be added: nothing is in it",
+                "table %d cannot be added: it is empty",
                 number);
         require(
                 table.cutFrom() == null
@@ -157,14 +157,14 @@ final class VersionBuilder {
         }
         require(
                 from.compareTo(table.first()) > 0 && from.compareTo(table.last()) <= 0,
-                "table %d cannot be cut at %s: what is left of it reaches from %s to %s",
+                "table %d cannot be cut at %s: its remaining keys are from %s to %s",
                 number,
                 from,
                 table.first(),
                 table.last());
         require(
                 cutEntries >= table.cutEntries() && cutEntries <= table.properties().entries(),
-                "table %d cannot be cut behind %d entries: it has %d, and %d are cut off already",
+                "table %d cannot be cut after %d entries: it has %d, and %d are cut off already",
                 number,
                 cutEntries,
                 table.properties().entries(),
@@ -201,7 +201,7 @@ final class VersionBuilder {
         require(id > 0 && fileBytes > 0, "segment %d of %d bytes cannot be added", id, fileBytes);
         require(
                 segments.putIfAbsent(id, fileBytes) == null,
-                "segment %d cannot be added: there is one already",
+                "segment %d cannot be added: it already exists",
                 id);
         if (!SegmentId.isOfLog(id)) {
             numberSeen(SegmentId.number(id));
@@ -213,7 +213,7 @@ final class VersionBuilder {
                 anchor.number() >= log.number()
                         && anchor.firstSequence() >= log.firstSequence()
                         && anchor.basePosition() >= log.basePosition(),
-                "the log cannot begin with %s: it has begun with %s",
+                "the start of the log cannot move back to %s from %s",
                 anchor,
                 log);
         log = anchor;
@@ -244,7 +244,7 @@ final class VersionBuilder {
                 id ->
                         require(
                                 tally.countOf(id) == 0 || segments.containsKey(id),
-                                "tables point to segment %d, which is not there",
+                                "tables point to segment %d, which is not in the version",
                                 id));
         List<SegmentMeta> live = new ArrayList<>();
         segments.forEach(
@@ -266,7 +266,7 @@ final class VersionBuilder {
                 fileBytes);
         require(
                 !SegmentId.isOfLog(id) || SegmentId.number(id) < log.number(),
-                "tables point to segment %d, which is part of the log still",
+                "tables point to segment %d, which is still part of the log",
                 id);
         return new SegmentMeta(id, fileBytes, liveCount, liveBytes);
     }
@@ -298,13 +298,13 @@ final class VersionBuilder {
             int target = ids.indexOf(source.into());
             require(
                     target > i,
-                    "run %d cannot be merged into run %d, which is not behind it",
+                    "run %d cannot be compacted into run %d, which is not below it",
                     source.id(),
                     source.into());
             for (Run between : built.subList(i + 1, target)) {
                 require(
                         between.into() == source.into(),
-                        "run %d cannot be merged into run %d: run %d lies between them",
+                        "run %d cannot be compacted into run %d: run %d is between them",
                         source.id(),
                         source.into(),
                         between.id());
@@ -331,7 +331,7 @@ final class VersionBuilder {
             "AnnotateFormatMethod") // the engine does not depend on the annotation's library
     private static IllegalStateException misfit(String format, Object... values) {
         return new IllegalStateException(
-                "the edit does not fit: " + String.format(Locale.ROOT, format, values));
+                "invalid version edit: " + String.format(Locale.ROOT, format, values));
     }
 
     /** A mutable run. If it is not modified, {@link #build} returns the original instance. */

@@ -73,7 +73,7 @@ public final class VersionFormat {
         Version version = Version.EMPTY.apply(EditFormat.read(in));
         if (nextNumber < version.nextNumber()) {
             throw new EditInput.Malformed(
-                    "the next number is %s, and %s is in use"
+                    "the next number is %s, but %s is already in use"
                             .formatted(nextNumber, version.nextNumber() - 1));
         }
         return new Version(
