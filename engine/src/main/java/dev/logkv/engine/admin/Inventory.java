@@ -72,9 +72,9 @@ record Inventory(
         if (asFound) {
             report.doubt(
                     manifest == null
-                            ? "there is no undamaged manifest, which would list the files of the"
-                                    + " store. All tables and segments were used. If one of them was"
-                                    + " out of date and only waited to be deleted, some keys may"
+                            ? "there is no intact manifest to list the files of the"
+                                    + " store. All tables and segments were used. If one of"
+                                    + " them was obsolete and awaiting deletion, some keys may"
                                     + " have older values, or deleted keys may be back"
                             : "the manifest lists files that are missing, and does not list tables"
                                     + " that exist. Its last change may be lost. These tables were"
@@ -174,7 +174,7 @@ record Inventory(
                                 new LogKVException.Corruption(
                                         names.getFirst(),
                                         0,
-                                        "no file has an undamaged header, so nothing can be"
-                                                + " repaired"));
+                                        "no file has an intact header, so nothing can"
+                                                + " be repaired"));
     }
 }

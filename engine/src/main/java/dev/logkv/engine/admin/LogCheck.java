@@ -111,7 +111,7 @@ final class LogCheck {
         if (!findings.isDamaged(torn.file(), torn.offset(), Long.MAX_VALUE)) {
             findings.note(
                     torn.file(),
-                    "it ends with an incomplete write at offset %s, which is not damage: %s"
+                    "it ends with an incomplete write at offset %s, which is not corruption: %s"
                             .formatted(torn.offset(), torn.problem()));
         }
     }

@@ -64,7 +64,8 @@ final class RepairedCatalog {
                 String name = freeName(id);
                 ids.put(keyOf(name), id);
                 report.buckets().addRecovered(id, name);
-                report.note("the name of bucket %s is lost; it is '%s' now".formatted(id, name));
+                report.note(
+                        "the name of bucket %s is lost; it is now named '%s'".formatted(id, name));
             }
         }
         if (idMax >= ids.getOrDefault(NEXT_ID, CatalogLayout.FIRST_ID)) {

@@ -90,7 +90,7 @@ final class RunOrder {
                 0,
                 String.format(
                         Locale.ROOT,
-                        "operation %,d on %s is behind operation %,d, which is older",
+                        "operation %,d on %s is shadowed by operation %,d, which is older",
                         older,
                         findings.buckets().place(BucketKey.of(operation)),
                         newer));
@@ -158,7 +158,7 @@ final class RunOrder {
 
         private TableCursor current() {
             if (cursor == null) {
-                throw new IllegalStateException("the cursor is at no operation");
+                throw new IllegalStateException("the cursor is not positioned at an operation");
             }
             return cursor;
         }

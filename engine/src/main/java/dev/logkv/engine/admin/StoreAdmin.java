@@ -209,7 +209,7 @@ public final class StoreAdmin {
             throw new LogKVException.Io(
                     "a repair of %s in place was interrupted. Run it again: it restores the"
                                     .formatted(directory)
-                            + " damaged store and starts over",
+                            + " corrupt store and starts over",
                     null);
         }
     }
@@ -268,7 +268,7 @@ public final class StoreAdmin {
     private static void checkEmpty(Directory directory) throws IOException {
         if (!directory.isEmpty()) {
             throw new IllegalArgumentException(
-                    directory.path() + " is not empty; a store is repaired into a new directory");
+                    directory.path() + " is not empty; repair into a new or empty directory");
         }
     }
 

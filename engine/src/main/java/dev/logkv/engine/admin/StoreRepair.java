@@ -118,7 +118,8 @@ final class StoreRepair {
                         _ -> true,
                         (file, offset, reason) ->
                                 report.doubt(
-                                        "%s cannot be read at offset %s, and counts as damaged there: %s"
+                                        ("%s cannot be read at offset %s, and is"
+                                                        + " treated as corrupt there: %s")
                                                 .formatted(file, offset, reason)));
         this.files = files;
         this.target = target;
@@ -160,7 +161,7 @@ final class StoreRepair {
                 write(inventory.isAsFound());
             }
         } catch (InternalError e) {
-            throw new IOException("cannot read the store that is to be repaired", e);
+            throw new IOException("cannot read the store being repaired", e);
         }
         if (!LostFeeds.namesIn(source).isEmpty()) {
             report.note("named feeds cannot resume in the repaired store, and are marked as lost");
@@ -181,7 +182,8 @@ final class StoreRepair {
             for (long number = anchor.number(); number <= logSegmentMax; number++) {
                 if (!files.segments().contains(number)) {
                     report.doubt(
-                            "segment %s of the log is missing. All segments up to %s were left out, and what only they had is lost"
+                            ("log segment %s is missing. All segments up to %s were"
+                                            + " skipped, and any data stored only in them is lost")
                                     .formatted(number, logSegmentMax));
                     return null;
                 }
@@ -210,9 +212,9 @@ final class StoreRepair {
                 report.doubt(
                         "the end of "
                                 + TableFiles.name(found.number())
-                                + " is missing, and with it the checksums of its data. The complete"
-                                + " entries before that were copied, but damage in them cannot be"
-                                + " detected");
+                                + " is missing, and with it the checksums of its data."
+                                + " The complete entries before that were copied, but"
+                                + " corruption in them cannot be detected");
             }
         }
     }
@@ -375,8 +377,8 @@ final class StoreRepair {
             List<TableMeta> tables = outputs.finish(null);
             if (twins.any()) {
                 report.doubt(
-                        "some operations are in two files, so one file is probably an outdated"
-                                + " copy from before a merge");
+                        "some operations are in two files, so one file is probably an"
+                                + " outdated copy from before a compaction");
             }
             segments.addAll(outputs.segments());
             return tables;

@@ -112,7 +112,7 @@ final class StoreVerifier {
         }
         for (long number : files.manifests()) {
             if (number != manifest.number()) {
-                needless(ManifestFiles.name(number), "a newer manifest has taken its place");
+                needless(ManifestFiles.name(number), "a newer manifest has replaced it");
             }
         }
         Set<Long> listed = new HashSet<>();
@@ -131,7 +131,9 @@ final class StoreVerifier {
                 if (files.holds().isEmpty()) {
                     needless(SegmentFiles.name(number), reason);
                 } else {
-                    findings.note(SegmentFiles.name(number), reason + "; the log is held");
+                    findings.note(
+                            SegmentFiles.name(number),
+                            reason + "; it is retained for a feed or a backup");
                 }
             }
         }
@@ -151,7 +153,7 @@ final class StoreVerifier {
 
     /** Describes the torn tail that recovery would truncate. */
     static String words(Event.TailCut cut) {
-        return "it ends with an incomplete write, which the next open cuts off at offset %s: %s"
+        return "it ends with an incomplete write, which the next open truncates at offset %s: %s"
                 .formatted(cut.offset(), cut.reason());
     }
 }

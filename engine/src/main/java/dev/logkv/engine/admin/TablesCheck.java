@@ -119,7 +119,8 @@ final class TablesCheck implements AutoCloseable {
                         0,
                         String.format(
                                 Locale.ROOT,
-                                "%,d entries lie before the place where it is cut, and the manifest says %,d",
+                                "%,d entries precede its first live key, but the"
+                                        + " manifest says %,d",
                                 before,
                                 meta.cutEntries()));
             }

@@ -81,7 +81,8 @@ final class Admission {
         UUID known = contents.backups().getLast().storeId();
         if (!StoreIds.areRelated(known, state.storeId())) {
             throw new IllegalArgumentException(
-                    "%s has backups of another store, %s, and %s is %s: use another directory"
+                    ("%s has backups of another store, %s, but %s has the id %s: use"
+                                    + " another directory")
                             .formatted(places.path(), known, store, state.storeId()));
         }
     }

@@ -47,13 +47,11 @@ public final class BackupDump {
         text.line(
                 "  tables          %,d in %,d runs",
                 backup.version().tableCount(), backup.version().runs().size());
-        text.line("files with what is in tables");
+        text.line("tables and value log");
         for (StoredFile stored : backup.files()) {
             line(stored, text);
         }
-        text.line(
-                "log, which goes on after the tables with segment %d",
-                backup.version().log().number());
+        text.line("log, unflushed from segment %d", backup.version().log().number());
         for (StoredPart part : backup.parts()) {
             line(part.file(), text);
             text.line(

@@ -165,12 +165,11 @@ final class BackupFormat {
             throw new LogKVException.Corruption(
                     name,
                     Math.min(length, bytes.length),
-                    "the file has %s bytes, and its header says %s"
+                    "the file has %s bytes, but its header says %s"
                             .formatted(bytes.length, length));
         }
         if (header.get(Layouts.U32, BODY_CHECKSUM) != bodyChecksum(bytes)) {
-            throw new LogKVException.Corruption(
-                    name, HEADER_BYTES, "wrong checksum of what follows the header");
+            throw new LogKVException.Corruption(name, HEADER_BYTES, "wrong checksum of the body");
         }
         try {
             return read(bytes, name, number, header);
@@ -178,7 +177,7 @@ final class BackupFormat {
                 | IndexOutOfBoundsException
                 | IllegalArgumentException e) {
             throw new LogKVException.Corruption(
-                    name, HEADER_BYTES, "the lists do not fit the file: " + e.getMessage());
+                    name, HEADER_BYTES, "the body is malformed: " + e.getMessage());
         }
     }
 
@@ -212,7 +211,7 @@ final class BackupFormat {
             }
         }
         if (lists.hasRemaining()) {
-            throw new IllegalArgumentException("more bytes follow");
+            throw new IllegalArgumentException("unexpected bytes at the end");
         }
         return new StoredBackup(
                 number,
@@ -265,7 +264,7 @@ final class BackupFormat {
         String name = new String(bytes, StandardCharsets.US_ASCII);
         StoredFile file = new StoredFile(name, in.getLong(), in.getInt());
         if (!RepositoryFiles.isStored(name) || file.bytes() < SegmentHeader.BYTES) {
-            throw new IllegalArgumentException("no file of a store: " + file);
+            throw new IllegalArgumentException("not a store file: " + file);
         }
         return file;
     }
@@ -273,7 +272,7 @@ final class BackupFormat {
     private static StoredPart part(ByteBuffer in) {
         StoredFile file = file(in);
         if (!RepositoryFiles.isLog(file.name())) {
-            throw new IllegalArgumentException("no segment of the log: " + file);
+            throw new IllegalArgumentException("not a log segment: " + file);
         }
         LogAnchor begin =
                 new LogAnchor(

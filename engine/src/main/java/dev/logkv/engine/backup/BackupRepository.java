@@ -235,7 +235,8 @@ public final class BackupRepository {
 
     private static void checkKeep(int keep) {
         if (keep < 1) {
-            throw new IllegalArgumentException("at least 1 backup is kept, not " + keep);
+            throw new IllegalArgumentException(
+                    "the number of backups to keep must be at least 1, not " + keep);
         }
     }
 

@@ -35,8 +35,9 @@ final class BackupWriter {
             "the backup is complete, but some points in time before it cannot be restored: ";
 
     private static final String NEW_COPY =
-            " begins backups of its own, beside those of another copy of the store. If it replaces"
-                    + " that one, back it up once with --adopt (Backup.adopting)";
+            " starts a new series of backups, separate from those of another copy of"
+                    + " the store. If it replaces that copy, back it up once with --adopt"
+                    + " (Backup.adopting)";
 
     private final Contents contents;
     private final StoredState state;

@@ -111,7 +111,7 @@ record Contents(
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
-                                        "there is no line %s of history".formatted(line)));
+                                        "there is no timeline %s".formatted(line)));
     }
 
     /** Returns the number of the next timeline. */

@@ -37,9 +37,10 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
             StoredBackup original = series.newest();
             if (original.number() > own.first() || check.isCopyOf(original)) {
                 throw new IllegalArgumentException(
-                        ("the store to restore is ambiguous: %s may be of a copy, and the original's"
-                                        + " newest is %s. Restore a backup by its number, or a moment in a given"
-                                        + " line. If the copy has replaced the original, back it up once with"
+                        ("the store to restore is ambiguous: %s may belong to a copy,"
+                                        + " and the original's newest is %s. Restore a backup by its"
+                                        + " number, or choose a timeline with --line (Backup.inLine)."
+                                        + " If the copy has replaced the original, back it up once with"
                                         + " --adopt (Backup.adopting)")
                                 .formatted(text(chosen, contents), text(original, contents)));
             }
@@ -48,7 +49,7 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
 
     private static String text(StoredBackup backup, Contents contents) {
         Location source = backup.lineage().location();
-        return "backup %s (line %s%s)"
+        return "backup %s (timeline %s%s)"
                 .formatted(
                         backup.number(),
                         contents.timeline(backup).line(),

@@ -56,7 +56,8 @@ final class FileCheck {
                 problem.file(),
                 problem.offset(),
                 problem.problem()
-                        + ". Nothing was restored; verify the backups to see which ones can be");
+                        + ". Nothing was restored; verify the backups to see which ones"
+                        + " are intact");
     }
 
     private boolean isSound(
@@ -111,7 +112,7 @@ final class FileCheck {
                 return new LogKVException.Corruption(
                         file.name(),
                         at,
-                        "wrong checksum of the bytes from there to " + expected.getKey());
+                        "wrong checksum of the bytes from there to offset " + expected.getKey());
             }
             at = expected.getKey();
         }

@@ -124,7 +124,7 @@ final class FileCopier {
             throw new LogKVException.Corruption(
                     file.name(),
                     from + count,
-                    String.format(Locale.ROOT, "the file ends, and %,d bytes are expected", to));
+                    String.format(Locale.ROOT, "unexpected end of file; expected %,d bytes", to));
         }
         return wanted;
     }

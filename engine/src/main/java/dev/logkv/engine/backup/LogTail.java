@@ -41,7 +41,7 @@ final class LogTail implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         SegmentGone(long number) {
-            super("a segment of the log is gone that was just read: " + number);
+            super("a log segment was deleted before it could be copied: " + number);
         }
     }
 
@@ -113,7 +113,8 @@ final class LogTail implements AutoCloseable {
     StoredBackup copy(long nowMillis) throws IOException {
         boolean isLonger = readOn(nowMillis);
         if (!isLonger && batches.isBeforeLoad()) {
-            throw new IOException("a bulk load follows, which only the next backup has");
+            throw new IOException(
+                    "the log continues with a bulk load, which requires a new backup");
         }
         return write(isLonger, nowMillis);
     }
@@ -201,7 +202,7 @@ final class LogTail implements AutoCloseable {
         StoredManifest manifest = LiveManifest.read(store, found -> found);
         if (!manifest.storeId().equals(backup.storeId())
                 || !manifest.version().branch().equals(backup.version().branch())) {
-            throw new IOException(store.path() + " has another store than before");
+            throw new IOException(store.path() + " now contains a different store");
         }
     }
 

@@ -52,8 +52,7 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
     void checkTarget(Path target) throws IOException {
         if (fileSystem.realPath(target).startsWith(fileSystem.realPath(path))) {
             throw new IllegalArgumentException(
-                    "a store cannot be restored to %s, which is in the directory with the backups"
-                            .formatted(target));
+                    "cannot restore to %s, which is inside the backup directory".formatted(target));
         }
         if (fileSystem.isDirectory(target)) {
             try (Directory directory = fileSystem.openDirectoryForReading(target)) {
@@ -106,7 +105,8 @@ record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
         } catch (LogKVException.Locked other) {
             Cleanup.after(other, directory::close);
             throw new LogKVException.Locked(
-                    "another call is making or deleting backups in %s; wait for it, or stop it if it follows a store"
+                    ("another call is making or deleting backups in %s; wait for it,"
+                                    + " or stop it if it is a continuous backup")
                             .formatted(path),
                     other);
         } catch (Throwable failure) {

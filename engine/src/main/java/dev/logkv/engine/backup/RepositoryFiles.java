@@ -78,7 +78,7 @@ final class RepositoryFiles {
     static String storeName(String name) {
         Matcher matcher = STORED.matcher(name);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException(name + " is no file of a store");
+            throw new IllegalArgumentException(name + " is not a store file");
         }
         return matcher.group(1) + (matcher.group(2) == null ? matcher.group(3) : matcher.group(2));
     }

@@ -27,7 +27,7 @@ record RestorePlan(
         List<StoredPart> log,
         long sequence) {
 
-    static final String CHOOSE_LINE = "choose a line with --line (Backup.inLine)";
+    static final String CHOOSE_LINE = "choose a timeline with --line (Backup.inLine)";
 
     /**
      * Returns all plans that reach a restore point; there is at least one. They give the same
@@ -124,13 +124,12 @@ record RestorePlan(
                 History.all(contents.backups()).stream()
                         .filter(history -> history.firstSequence() <= sequence)
                         .filter(history -> sequence <= history.head().sequence())
-                        .map(history -> "line " + contents.timeline(history.head()).line())
+                        .map(history -> "timeline " + contents.timeline(history.head()).line())
                         .distinct()
                         .collect(Collectors.joining(" and "));
         return lines.isEmpty()
                 ? ""
-                : ". That number occurs in %s of history; to use it, %s"
-                        .formatted(lines, CHOOSE_LINE);
+                : ". That number occurs in %s; to use it, %s".formatted(lines, CHOOSE_LINE);
     }
 
     /**
@@ -164,15 +163,15 @@ record RestorePlan(
     static String missing(String name, @Nullable String earlier, @Nullable String later) {
         List<String> nearest = new ArrayList<>();
         if (earlier != null) {
-            nearest.add("the last moment before it is " + earlier);
+            nearest.add("the nearest earlier point is " + earlier);
         }
         if (later != null) {
-            nearest.add("the first moment after it is " + later);
+            nearest.add("the nearest later point is " + later);
         }
         if (nearest.isEmpty()) {
             nearest.add("all of their times are out of order or in the future");
         }
-        return "the backups do not have %s: %s".formatted(name, String.join(", ", nearest));
+        return "the backups do not cover %s: %s".formatted(name, String.join(", ", nearest));
     }
 
     static String words(long millis, long sequence) {

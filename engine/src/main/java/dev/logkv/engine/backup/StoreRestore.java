@@ -107,7 +107,7 @@ final class StoreRestore {
     static void checkEmpty(Directory directory) throws IOException {
         if (!directory.isEmpty() && !StoredManifest.isRestoring(directory)) {
             throw new IllegalArgumentException(
-                    directory.path() + " is not empty; a store is restored into a new directory");
+                    directory.path() + " is not empty; restore into a new or empty directory");
         }
     }
 
@@ -148,7 +148,7 @@ final class StoreRestore {
             throw new LogKVException.OutOfSpace(
                     String.format(
                             Locale.ROOT,
-                            "the store takes %,d bytes, and %,d are free in %s",
+                            "the store needs %,d bytes, but only %,d are free in %s",
                             needed,
                             free,
                             directory.path()),

@@ -67,7 +67,8 @@ final class TimeSearch {
         Reading state = stateOf(candidate, List.of());
         if (isUndone(candidate)) {
             throw new IllegalArgumentException(
-                    "line %s of history did not exist at %s: its store was restored at %s; choose an earlier line"
+                    ("timeline %s did not exist at %s: its store was restored at %s;"
+                                    + " choose an earlier timeline")
                             .formatted(
                                     timeline.line(),
                                     time(),
@@ -88,7 +89,7 @@ final class TimeSearch {
         if (existing.isEmpty()) {
             stateOf(all.getFirst(), all);
             throw new IllegalArgumentException(
-                    "the backups do not have %s: their lines of history did not exist yet%s"
+                    "the backups do not cover %s: their timelines did not exist yet%s"
                             .formatted(time(), alternatives(all)));
         }
         Candidate newest = existing.getLast();
@@ -101,7 +102,7 @@ final class TimeSearch {
                         .toList();
         if (inUse.size() > 1) {
             throw new IllegalArgumentException(
-                    "%s is ambiguous: %s of history were in use then; %s"
+                    "%s is ambiguous: %s were in use then; %s"
                             .formatted(time(), lines(inUse), RestorePlan.CHOOSE_LINE));
         }
         return stateOf(newest, all);
@@ -150,9 +151,10 @@ final class TimeSearch {
         }
         if (!bounds.crossings().isEmpty()) {
             throw new IllegalArgumentException(
-                    ("%s is ambiguous: the clock of the store or of its backups was wrong around then."
-                                    + " In line %s of history it passes that time at the sequence numbers %s;"
-                                    + " restore to a sequence number, or a backup by its number")
+                    ("%s is ambiguous: the clock of the store or of its backups was"
+                                    + " wrong around then. In timeline %s it passes that time at the"
+                                    + " sequence numbers %s; restore to a sequence number, or restore a"
+                                    + " backup by its number")
                             .formatted(
                                     time(),
                                     candidate.timeline.line(),
@@ -181,7 +183,7 @@ final class TimeSearch {
 
     private static String lines(List<Candidate> candidates) {
         return candidates.stream()
-                .map(candidate -> "line " + candidate.timeline.line())
+                .map(candidate -> "timeline " + candidate.timeline.line())
                 .collect(Collectors.joining(" and "));
     }
 

@@ -149,7 +149,9 @@ public final class Envelope {
                 || headerBytes > HEADER_BYTES_MAX
                 || headerBytes > bytes.byteSize()) {
             throw new LogKVException.Corruption(
-                    file, base + HEADER_BYTES, "header of " + headerBytes + " bytes");
+                    file,
+                    base + HEADER_BYTES,
+                    "invalid header length of " + headerBytes + " bytes");
         }
         int checksumAt = headerBytes - Integer.BYTES;
         int expected = bytes.get(Layouts.U32, checksumAt);

@@ -118,7 +118,8 @@ final class NewStore {
     private static void checkEmpty(Directory directory) throws IOException {
         if (!directory.isEmpty()) {
             throw new IllegalArgumentException(
-                    directory.path() + " is not empty; a store is copied into a new directory");
+                    directory.path()
+                            + " is not empty; copy the store into a new or empty directory");
         }
     }
 
@@ -157,7 +158,8 @@ final class NewStore {
             throw new LogKVException.OutOfSpace(
                     String.format(
                             Locale.ROOT,
-                            "%,d bytes are free in %s, and %,d are needed for a copy of the log",
+                            "only %,d bytes are free in %s, but %,d are needed for a"
+                                    + " copy of the log",
                             free,
                             target.path(),
                             2 * needed),

@@ -37,7 +37,10 @@ public final class FeedLosses {
         return first == null
                 ? because(cause, lostSequence)
                 : new FeedLost(
-                        cause + ", those from " + first.nextSequence() + " on are there" + REMEDY,
+                        cause
+                                + "; the oldest change available is operation "
+                                + first.nextSequence()
+                                + REMEDY,
                         lostSequence,
                         first.nextSequence());
     }
@@ -49,7 +52,8 @@ public final class FeedLosses {
                         cause.file(),
                         cause.offset(),
                         cause.problem()
-                                + "; the feed cannot pass this part of the log or of a kept bulk load"
+                                + "; the feed cannot read past this part of the log or"
+                                + " of a retained bulk load"
                                 + REMEDY);
         explained.addSuppressed(cause);
         return explained;

@@ -193,7 +193,8 @@ final class LoadTables implements AutoCloseable {
                         tools,
                         nowMillis,
                         id -> {
-                            throw new IllegalStateException("segment " + id + " is not to be read");
+                            throw new IllegalStateException(
+                                    "segment " + id + " must not be read during a load");
                         },
                         _ -> false,
                         ValueOutput.NO_SEGMENT),

@@ -211,7 +211,7 @@ public final class Loads {
 
     private static LogKVException.OutOfSpace outOfSpace(@Nullable Throwable cause) {
         return new LogKVException.OutOfSpace(
-                "the device has too little free space for this bulk load; nothing of it is stored",
+                "there is not enough free disk space for this bulk load; none of it was stored",
                 cause);
     }
 

@@ -46,7 +46,7 @@ final class MergeProgress implements LongConsumer {
     public void accept(long bytes) {
         doneBytes.addAndGet(bytes);
         if (isStopped) {
-            throw new IllegalStateException("the load was given up");
+            throw new IllegalStateException("the load was aborted");
         }
         health.checkOpen();
     }

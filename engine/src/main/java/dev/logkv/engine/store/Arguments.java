@@ -23,7 +23,7 @@ final class Arguments {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "key of %,d bytes, at most %,d",
+                            "key is %,d bytes; must be at most %,d",
                             key.length,
                             LogKV.KEY_BYTES_MAX));
         }
@@ -34,7 +34,7 @@ final class Arguments {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "value of %,d bytes, at most %,d",
+                            "value is %,d bytes; must be at most %,d",
                             value.length,
                             LogKV.VALUE_BYTES_MAX));
         }
@@ -47,7 +47,8 @@ final class Arguments {
         }
         if (value.length != Long.BYTES) {
             throw new IllegalArgumentException(
-                    "a counter has 8 bytes, and the value under this key has " + value.length);
+                    "a counter must be 8 bytes, but the value of this key has length "
+                            + value.length);
         }
         return ByteBuffer.wrap(value).getLong();
     }
@@ -56,7 +57,7 @@ final class Arguments {
     static long expiryMillis(Duration timeToLive, long nowMillis) {
         if (timeToLive.isZero() || timeToLive.isNegative()) {
             throw new IllegalArgumentException(
-                    "time to live of " + timeToLive + ", must be more than zero");
+                    "time to live of " + timeToLive + " is invalid; must be greater than zero");
         }
         try {
             long roundUp = timeToLive.toNanosPart() % 1_000_000 == 0 ? 0 : 1;
@@ -65,7 +66,8 @@ final class Arguments {
             throw new IllegalArgumentException(
                     "time to live of "
                             + timeToLive
-                            + " is too long for a clock in milliseconds: put the value without one",
+                            + " overflows a timestamp in milliseconds: put the value"
+                            + " without a time to live",
                     e);
         }
     }
@@ -80,7 +82,8 @@ final class Arguments {
             throw new IllegalArgumentException(
                     "expiry at "
                             + expiry
-                            + " is too far away for a clock in milliseconds: put the value without one",
+                            + " overflows a timestamp in milliseconds: put the value"
+                            + " without an expiry",
                     e);
         }
     }
@@ -95,7 +98,7 @@ final class Arguments {
     static void checkDeletable(Range range) {
         if (range.limit() != Long.MAX_VALUE) {
             throw new IllegalArgumentException(
-                    "%s has a limit, but deleteRange removes whole ranges: leave the limit out"
+                    "%s has a limit, but deleteRange removes whole ranges: remove the limit"
                             .formatted(range));
         }
         checkKey(lowerBound(range));

@@ -165,8 +165,8 @@ final class BatchBuilder implements Batch {
     private void checkNotFinished() {
         if (finished) {
             throw new IllegalStateException(
-                    "the batch is used outside the lambda that it was given to:"
-                            + " wait there for all threads that fill it");
+                    "the batch was used outside the lambda that received it: the"
+                            + " lambda must wait for all threads that add to it");
         }
     }
 
@@ -226,7 +226,7 @@ final class BatchBuilder implements Batch {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "batch of %,d bytes, at most %,d",
+                            "batch is %,d bytes; must be at most %,d",
                             needed,
                             LogKV.BATCH_BYTES_MAX));
         }

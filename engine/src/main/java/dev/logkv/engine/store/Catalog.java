@@ -84,13 +84,15 @@ final class Catalog {
                                     ? known
                                     : new StoreBucket(parts, name, entry.id());
                 } else {
-                    throw malformed(PrintableBytes.of(key) + ", whose id another bucket has");
+                    throw malformed(PrintableBytes.of(key) + " has the same id as another bucket");
                 }
             }
         }
         for (int id : ids) {
             if (id >= nextId) {
-                throw malformed("bucket %s, and %s is to be the next".formatted(id, nextId));
+                throw malformed(
+                        "bucket id %s is not below the next id to allocate, %s"
+                                .formatted(id, nextId));
             }
         }
         byName.forEach(
@@ -128,7 +130,8 @@ final class Catalog {
         }
         int id = nextId;
         if (id == Integer.MAX_VALUE) {
-            throw new IllegalStateException("all ids of buckets were given out");
+            throw new IllegalStateException(
+                    "cannot create a bucket: all bucket ids have been used");
         }
         BatchBuilder batch = BatchBuilder.of(parts);
         batch.add(
@@ -237,13 +240,13 @@ final class Catalog {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "bucket name of %,d bytes, at most %,d",
+                            "bucket name is %,d bytes; must be at most %,d",
                             bytes.length,
                             LogKV.BUCKET_NAME_BYTES_MAX));
         }
         if (!new String(bytes, StandardCharsets.UTF_8).equals(name)) {
             throw new IllegalArgumentException(
-                    "bucket name with an unpaired surrogate, which UTF-8 cannot encode");
+                    "bucket name contains an unpaired surrogate, which UTF-8 cannot encode");
         }
         return bytes;
     }

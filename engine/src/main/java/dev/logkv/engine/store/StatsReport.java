@@ -163,7 +163,7 @@ final class StatsReport {
             if (e instanceof IOException || parts.health().isReadOnly()) {
                 return 0; // the other metrics matter most when the disk fails
             }
-            throw new LogKVException.Io("cannot ask for the free space of the device", e);
+            throw new LogKVException.Io("cannot determine the free disk space", e);
         }
     }
 }

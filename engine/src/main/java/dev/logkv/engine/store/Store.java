@@ -186,7 +186,7 @@ final class Store extends StoreBucket implements LogKV {
                             });
             catalog.load();
         } catch (IOException e) {
-            throw new LogKVException.Io("cannot read the store again: " + e, e);
+            throw new LogKVException.Io("cannot refresh the store: " + e, e);
         } catch (Exception e) {
             throw parts.health().explain(Faults.rethrow(e));
         }

@@ -350,7 +350,8 @@ final class StoreAssembly {
                 events,
                 RetryPolicy.DEFAULT,
                 (task, cause) -> {
-                    health.turnReadOnly("the background task '" + task + "' was given up", cause);
+                    health.turnReadOnly(
+                            "the background task '" + task + "' failed permanently", cause);
                     supply.abandon(cause);
                     rebuilder.abandon(cause);
                     groupCommit.abandon(cause);

@@ -241,7 +241,7 @@ final class StoreFeed implements ChangeFeed {
         FeedHold known = known();
         if (upTo > sequence) {
             throw new IllegalArgumentException(
-                    "the feed has returned nothing after operation %s, and %s is acknowledged"
+                    "the feed has only reached sequence number %s; cannot acknowledge %s"
                             .formatted(sequence, upTo));
         }
         LogPosition place = passed.take(upTo);

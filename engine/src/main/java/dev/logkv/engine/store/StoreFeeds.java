@@ -89,7 +89,8 @@ final class StoreFeeds {
         UUID id = parts.checkpointer().id();
         if (!position.storeId().equals(id)) {
             throw FeedLosses.because(
-                    "the position belongs to store %s, and this is store %s; a restored, repaired or checkpointed store is another one"
+                    ("the position belongs to store %s, but this is store %s (a"
+                                    + " restored or repaired store, or a checkpoint, has its own id)")
                             .formatted(position.storeId(), id),
                     position.sequence() + 1);
         }
@@ -366,9 +367,9 @@ final class StoreFeeds {
             case FeedStart.After(long sequence) -> {
                 if (sequence > newest) {
                     throw new IllegalArgumentException(
-                            "the store has no operation %s, the newest is %s: this number is of"
+                            "sequence number %s is beyond the store's newest, %s: it belongs to"
                                             .formatted(sequence, newest)
-                                    + " another store, or of one that was restored since");
+                                    + " another store, or this store has been restored since");
                 }
                 yield sequence;
             }
@@ -397,7 +398,8 @@ final class StoreFeeds {
         if (isOpenHere) {
             parts.events()
                     .warn(
-                            "feed '%s' is dropped while it is open: it acknowledges nothing more",
+                            "feed '%s' was dropped while it is open; further"
+                                    + " acknowledgements are ignored",
                             name);
         }
         return call(

@@ -74,8 +74,8 @@ final class StoreLoad implements Load {
     private void checkUsable() {
         if (isEnded) {
             throw new IllegalStateException(
-                    "the load is used after its source has returned:"
-                            + " wait there for all threads that fill it");
+                    "the load was used after its source returned: the source must"
+                            + " wait for all threads that add to it");
         }
         checkNotFailed();
     }

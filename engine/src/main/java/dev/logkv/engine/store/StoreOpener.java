@@ -231,7 +231,7 @@ public final class StoreOpener {
                 throw new LogKVException.Corruption(
                         SegmentFiles.name(recovered.version().log().number()),
                         0,
-                        "the file is missing, and the log begins with it");
+                        "the file is missing; it is the first segment of the log");
             }
             recovered.rollToBegin();
         } catch (Throwable failure) {
@@ -291,8 +291,8 @@ public final class StoreOpener {
                 refusal = recovered.refusal() != null ? recovered.refusal() : refusal;
                 if (refusal != null) {
                     health.poison(
-                            "there is no space to make the end of the log durable: free some, and"
-                                    + " open the store again",
+                            "there is no space to make the end of the log durable:"
+                                    + " free some disk space and reopen the store",
                             refusal);
                 }
                 return parts;

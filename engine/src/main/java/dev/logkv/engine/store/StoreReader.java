@@ -123,8 +123,9 @@ final class StoreReader {
                 throw new LogKVException.Io(
                         "the files in "
                                 + path
-                                + " have names with digits that are not ASCII, as release 0.1.0"
-                                + " gave them in some locales: open the store once for writing",
+                                + " have non-ASCII digits in their names, which release"
+                                + " 0.1.0 wrote in some locales: open the store once"
+                                + " for writing",
                         null);
             }
             LiveManifest.share(directory);

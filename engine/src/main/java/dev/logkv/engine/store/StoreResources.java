@@ -42,7 +42,7 @@ public final class StoreResources implements Resources {
             return chosen;
         }
         throw new IllegalArgumentException(
-                "resources are made by Resources.shared() and Resources.own(), not by "
+                "resources must come from Resources.shared() or Resources.own(), not from "
                         + resources.getClass().getName());
     }
 

@@ -375,7 +375,8 @@ final class StoreTransaction implements Transaction {
         checkOpen();
         if (handle == null) {
             throw new IllegalStateException(
-                    "transact commits when its body has returned: leave commit() out, or use begin()");
+                    "transact commits when its body returns: remove the call to"
+                            + " commit(), or use begin()");
         }
         parts.transacting().check();
         if (!end()) {
@@ -411,8 +412,9 @@ final class StoreTransaction implements Transaction {
         closeCursors();
         if (hasSharedCursor) {
             throw new IllegalStateException(
-                    "a cursor of this transaction was used by two threads at once, and nothing is"
-                            + " written: give each thread its own, or synchronize them");
+                    "a cursor of this transaction was used by two threads at once, so"
+                            + " nothing was written: give each thread its own cursor, or"
+                            + " synchronize them");
         }
         return new Commit(
                 batch.finish(),

@@ -101,8 +101,8 @@ final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> 
     /** Returns the exception for a direct write from inside a callback. */
     static IllegalStateException refusal() {
         return new IllegalStateException(
-                "the store is not to be written to in the body of transact, or in the function of"
-                        + " compute: write with the transaction that the body was given, or"
-                        + " afterwards");
+                "cannot write to the store directly inside transact or compute: write"
+                        + " through the transaction passed to the body, or after the call"
+                        + " returns");
     }
 }

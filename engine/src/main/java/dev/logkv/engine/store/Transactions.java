@@ -86,9 +86,9 @@ final class Transactions {
                     checkOwn(e, transaction);
                     if (turn.isOver()) {
                         throw new LogKVException.Conflict(
-                                "others have changed what this transaction reads in each of its"
-                                        + " attempts: make it shorter, or have others write less"
-                                        + " often");
+                                "the transaction conflicted with concurrent writes in"
+                                        + " every attempt: make it shorter, or write less often"
+                                        + " to the keys that it reads");
                     }
                 }
                 turn.announce(transaction.reads());
