@@ -19,7 +19,7 @@ final class MappedAccessRule {
 
     private static final Pattern CALL =
             Pattern.compile(
-                    "\\b(?!Arrays\\b|StoredChecksum\\b)(\\w+|\\))\\s*\\.\\s*"
+                    "(\\b(?!Arrays\\b|StoredChecksum\\b)\\w+|[)\\]])\\s*\\.\\s*"
                             + "(mismatch|fill|asByteBuffer|getString)\\s*\\(");
 
     /** The allowed calls by file, each with its reason. */

@@ -26,6 +26,8 @@ class MappedAccessRuleTest {
             strings = {
                 "long a = MemorySegment.mismatch(bytes, 0, 9, zeros, 0, 9);",
                 "long a = bytes.mismatch(zeros);",
+                "long a = file.bytes().mismatch(zeros);",
+                "long a = mappings[0].mismatch(zeros);",
                 "bytes.asSlice(1, 2)\n    .fill((byte) 0);",
                 "crc.update(bytes.asByteBuffer());",
                 "String s = bytes.getString(4);",

@@ -2,6 +2,7 @@ package dev.logkv.tests.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.logkv.Durability;
 import dev.logkv.Latencies.Cause;
@@ -151,6 +152,36 @@ class StoreSlowDeviceTest {
         store.db().flush();
         assertThat(waitedMillis).containsExactly(0L);
         store.db().close();
+    }
+
+    @Test
+    void put_timesOutWhileALoadIsInstalled_namesTheLoad() {
+        List<Runnable> duringEdit = new ArrayList<>();
+        List<String> refusals = new ArrayList<>();
+        SlowFileSystem manifests =
+                new SlowFileSystem(
+                        name -> name.endsWith(".manifest"),
+                        () -> duringEdit.forEach(Runnable::run));
+        Options options = Options.builder().stallTimeout(Duration.ZERO).build();
+        try (LogKV store =
+                SimulatedStore.open(
+                                manifests.over(SimulatedFileSystem.inMemory()),
+                                SimulatedStore.PATH,
+                                options,
+                                TreeStore.SHAPE,
+                                1,
+                                new VirtualClock(),
+                                Arena::allocate)
+                        .db()) {
+            duringEdit.add(
+                    () ->
+                            refusals.add(
+                                    catchThrowable(() -> store.put(key(0), value(0)))
+                                            .getMessage()));
+            store.load(load -> load.put(key(1), value(1)));
+            duringEdit.clear();
+        }
+        assertThat(refusals).isNotEmpty().allMatch(message -> message.contains("bulk load"));
     }
 
     /** In the middle of a flush, which does not go on before this returns. */

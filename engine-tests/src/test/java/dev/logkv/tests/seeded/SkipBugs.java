@@ -62,10 +62,10 @@ final class SkipBugs {
                 SeededBug.of(
                         "the keys that a transaction's scan skips cause no conflict",
                         "store/TransactionCursor.java",
-                        "reads.add(range.first(), new BucketKey(range.bucket(), next));",
+                        "reads.add(range.first(), new BucketKey(range.bucket(), last).successor());",
                         """
                         reads.add(new BucketKey(range.bucket(), last),
-                        new BucketKey(range.bucket(), next));""",
+                        new BucketKey(range.bucket(), last).successor());""",
                         TRANSACTIONS),
                 SeededBug.of(
                         "the rest of a split hint takes the newer sequence number",

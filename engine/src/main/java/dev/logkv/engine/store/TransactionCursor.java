@@ -184,8 +184,7 @@ final class TransactionCursor implements Cursor {
             if (range.reversed()) {
                 reads.add(new BucketKey(range.bucket(), last), range.end());
             } else {
-                byte[] next = Arrays.copyOf(last, last.length + 1);
-                reads.add(range.first(), new BucketKey(range.bucket(), next));
+                reads.add(range.first(), new BucketKey(range.bucket(), last).successor());
             }
         }
     }

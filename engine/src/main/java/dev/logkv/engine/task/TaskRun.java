@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state machine of one supervised task: runs it, and retries or escalates after a failure.
  *
- * <pre>
- *            returns                    threw                     threw once too often
- *   idle <------------- running ----------------> backing off     ----------> escalating
- *    |                   ^   ^                        |                           |
- *    +---- delay, signal +   +---- delay alone -------+              given up <---+
- * </pre>
+ * <pre>{@code
+ *          returns                    threw                     threw once too often
+ * idle <------------- running ----------------> backing off     ----------> escalating
+ *  |                   ^   ^                        |                           |
+ *  +---- delay, signal +   +---- delay alone -------+              given up <---+
+ * }</pre>
  *
  * <p>A failure may be an {@link OutOfMemoryError}, and memory may still be short while it is
  * handled. So the state is updated first, without allocating, and the failure is reported

@@ -75,9 +75,9 @@ final class ManifestFile implements AutoCloseable {
 
     /** Returns the length of a file that starts with the given version record. */
     static long capacity(byte[] record, long roomBytes) {
-        long diskBudget = Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX);
+        long editBytes = Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX);
         long used = ManifestHeader.BYTES + (long) record.length;
-        return (used + diskBudget + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        return (used + editBytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
     /** Deletes an unfinished file, so that it does not take the last space on a full disk. */

@@ -198,10 +198,11 @@ public final class Throttle {
     void enter() {
         CompletableFuture<@Nullable Void> wait = stopped;
         if (wait != null) {
-            try (Stall _ = measures.stall(cause())) {
+            Cause cause = cause();
+            try (Stall _ = measures.stall(cause)) {
                 if (!scheduler.await(wait, stallTimeout.toMillis())) {
                     measures.writeRefused();
-                    throw tooLong();
+                    throw tooLong(cause);
                 }
                 Faults.await(scheduler, wait);
             }
@@ -212,7 +213,14 @@ public final class Throttle {
         return silences > 0 ? Cause.LOAD : Cause.MEMORY;
     }
 
-    private LogKVException.Io tooLong() {
+    private LogKVException.Io tooLong(Cause cause) {
+        if (cause == Cause.LOAD) {
+            return new LogKVException.Io(
+                    "writes are stalled while a bulk load is installed, which did not finish within "
+                            + stallTimeout
+                            + "; try again later, or increase stallTimeout",
+                    null);
+        }
         return new LogKVException.Io(
                 String.format(
                         Locale.ROOT,

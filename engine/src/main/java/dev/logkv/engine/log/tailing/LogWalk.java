@@ -3,6 +3,7 @@ package dev.logkv.engine.log.tailing;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.StoreFile;
@@ -17,6 +18,7 @@ import dev.logkv.engine.log.retention.LogGap;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -184,8 +186,7 @@ final class LogWalk implements AutoCloseable {
         Opened next = open(position());
         try {
             long known = Math.max(record().end(), knownPosition - opened.header().basePosition());
-            long differs = MappedReads.settled(() -> opened.bytes().mismatch(next.bytes()));
-            if (differs >= 0 && differs < known) {
+            if (!MappedReads.settled(() -> startsAlike(opened.bytes(), next.bytes(), known))) {
                 throw LogGap.ofReplaced(position());
             }
         } catch (Throwable failure) {
@@ -195,6 +196,21 @@ final class LogWalk implements AutoCloseable {
         LogStamp same = stamp;
         replace(next);
         stamp = same;
+    }
+
+    /** Compares copies, because an unreadable page under {@code mismatch} would crash the JVM. */
+    private static boolean startsAlike(MemorySegment a, MemorySegment b, long bytes) {
+        long end = Math.min(bytes, a.byteSize());
+        if (Math.min(bytes, b.byteSize()) != end) {
+            return false;
+        }
+        for (long at = 0; at < end; at += SegmentImage.PIECE_BYTES) {
+            int count = (int) Math.min(SegmentImage.PIECE_BYTES, end - at);
+            if (!Arrays.equals(Bytes.copy(a, at, count), Bytes.copy(b, at, count))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
