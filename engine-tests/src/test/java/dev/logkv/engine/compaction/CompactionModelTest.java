@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.logkv.build.Effort;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.table.TableProperties;
@@ -24,7 +25,7 @@ final class CompactionModelTest {
 
     @Test
     void steps_randomHistories_everySnapshotReadsTheSame() throws IOException {
-        for (long seed = 0; seed < 30; seed++) {
+        for (long seed = 0; seed < Effort.of(8, 30); seed++) {
             try (RandomTree tree = new RandomTree(seed)) {
                 tree.run();
             }

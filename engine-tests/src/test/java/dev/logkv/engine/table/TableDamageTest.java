@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.LogKVException.Corruption;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
@@ -53,7 +54,7 @@ class TableDamageTest {
     @ValueSource(booleans = {false, true})
     void anyByte_changed_isAnErrorAndNeverAWrongAnswer(boolean compressed) throws IOException {
         MemorySegment file = file(compressed ? new ZeroRuns() : null);
-        for (long at = 0; at < file.byteSize(); at++) {
+        for (long at = 0; at < file.byteSize(); at += Effort.of(5, 1)) {
             byte before = file.get(Layouts.U8, at);
             for (byte flip : FLIPS) {
                 file.set(Layouts.U8, at, (byte) (before ^ flip));

@@ -2,6 +2,7 @@ package dev.logkv.engine.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.testkit.Boundary;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
@@ -31,7 +32,7 @@ class ManifestCrashTest {
     private static final int DEPTH_MAX = 2;
 
     /** The least that the crashes have to come to, so that none is lost unnoticed. */
-    private static final int IMAGES_MIN = 5_000;
+    private static final int IMAGES_MIN = Effort.of(2_000, 5_000);
 
     private final Set<Long> seen = new HashSet<>();
     private int images;
@@ -40,7 +41,7 @@ class ManifestCrashTest {
 
     @Test
     void recover_anyCrash_findsTheVersionBeforeOrAfter() throws IOException {
-        for (long seed = 1; seed <= 2; seed++) {
+        for (long seed = 1; seed <= Effort.of(1, 2); seed++) {
             try (SimulatedFileSystem fs =
                     SimulatedFileSystem.crashable(
                             new CrashOptions(seed, IMAGES_MAX, ForceReach.WRITTEN, seen))) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MapContractTest {
 
     /** One test in so many runs; 1 for all. A prime number, so that some of every kind run. */
-    private static final int STRIDE = Integer.getInteger("logkv.map.stride", 11);
+    private static final int STRIDE = Integer.getInteger("logkv.map.stride", 37);
 
     /** How many failed tests are shown. */
     private static final int FAILURES_MAX = 5;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class BackupMomentsTest {
 
     private static final long SEED = Long.getLong("logkv.backup.seed", 1);
-    private static final int MOMENTS = Integer.getInteger("logkv.backup.moments", 1_000);
+    private static final int MOMENTS =
+            Integer.getInteger("logkv.backup.moments", Effort.of(200, 1_000));
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final WorkloadScript script = new WorkloadScript(SEED, 40);

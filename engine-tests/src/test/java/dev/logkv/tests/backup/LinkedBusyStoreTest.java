@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
@@ -49,7 +50,7 @@ class LinkedBusyStoreTest {
     void open_whileTheOtherIsWritten_findsAStateThatItHad(int segmentBytes, int rounds)
             throws IOException {
         Options options = Options.builder().segmentBytes(segmentBytes).freeSpaceFloor(0).build();
-        for (int seed = 1; seed <= rounds; seed++) {
+        for (int seed = 1; seed <= rounds / Effort.of(3, 1); seed++) {
             random = new SplittableRandom(seed);
             written = 0;
             Path path = temp.resolve("original" + seed);

@@ -8,6 +8,7 @@ import dev.logkv.Bucket;
 import dev.logkv.Checkpoint;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.version.StoredManifest;
@@ -117,7 +118,7 @@ class StoreCheckpointTest {
                                                     });
                                         }
                                     });
-            for (int i = 0; i < 12; i++) {
+            for (int i = 0; i < Effort.of(4, 12); i++) {
                 Path directory = temp.resolve("copy " + i);
                 db.checkpoint(directory);
                 try (LogKV copy = TreeStore.open(directory)) {

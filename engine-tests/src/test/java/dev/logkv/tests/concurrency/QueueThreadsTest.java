@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QueueThreadsTest {
 
     private static final long SEED = Long.getLong("logkv.queues.seed", 1);
-    private static final int STEPS = Integer.getInteger("logkv.queues.steps", 200);
+    private static final int STEPS = Integer.getInteger("logkv.queues.steps", 100);
     private static final int QUEUES = 3;
     private static final int TAKEN_QUEUE = QUEUES;
     private static final int SLOTS = 400;

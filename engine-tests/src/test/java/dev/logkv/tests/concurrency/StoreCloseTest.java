@@ -10,6 +10,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A store that is closed while everything is going on. */
 class StoreCloseTest {
 
-    private static final int CYCLES = Integer.getInteger("logkv.close.cycles", 50);
+    private static final int CYCLES = Integer.getInteger("logkv.close.cycles", Effort.of(20, 50));
     private static final int KEYS = 64;
 
     /** Generous: only a thread that hangs needs it. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.build.Effort;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ class StoreInterruptFlagTest {
 
     private static final int VALUE_BYTES = 8 << 20;
     private static final int KEYS = 4;
-    private static final int ROUNDS = 12;
+    private static final int ROUNDS = Effort.of(4, 12);
     private static final int READERS = 2;
 
     @TempDir Path directory;

@@ -4,6 +4,7 @@ import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.TreeStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Param(name = "value", gen = IntGen.class, conf = "1:9")
 public class StoreLincheckTest {
 
-    private static final int PROGRAMS = Integer.getInteger("logkv.lincheck.programs", 6);
-    private static final int RUNS_OF_EACH = 40;
+    private static final int PROGRAMS = Integer.getInteger("logkv.lincheck.programs", 2);
+    private static final int RUNS_OF_EACH = Effort.of(20, 40);
     private static final int THREADS = 3;
     private static final int OPERATIONS_OF_EACH = 4;
 

@@ -10,6 +10,7 @@ import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.StampedValue;
 import dev.logkv.tests.support.TreeStore;
 import java.lang.foreign.MemorySegment;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A store with tables that is closed while it flushes, merges, and is read. */
 class StoreTreeCloseTest {
 
-    private static final int CYCLES = Integer.getInteger("logkv.close.cycles", 20);
+    private static final int CYCLES = Integer.getInteger("logkv.close.cycles", Effort.of(8, 20));
     private static final long SEED = Long.getLong("logkv.close.seed", 1);
     private static final int KEYS = 2_000;
 

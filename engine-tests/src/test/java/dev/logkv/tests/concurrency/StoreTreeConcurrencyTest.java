@@ -11,6 +11,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.StampedValue;
 import dev.logkv.tests.support.TreeStore;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class StoreTreeConcurrencyTest {
     private static final long SEED = Long.getLong("logkv.concurrency.seed", 1);
 
     /** Of each writer, in a run that is not bounded by time. */
-    private static final int OPERATIONS = 10_000;
+    private static final int OPERATIONS = Effort.of(4_000, 10_000);
 
     private static final int WRITERS = 2;
     private static final int TEMPORARY_KEYS = 400;
@@ -66,8 +67,8 @@ class StoreTreeConcurrencyTest {
             crew.run();
 
             Stats stats = store.stats();
-            assertThat(stats.tree().flushes()).isGreaterThan(100);
-            assertThat(stats.tree().mergeSteps()).isGreaterThan(50);
+            assertThat(stats.tree().flushes()).isGreaterThan(OPERATIONS / 100);
+            assertThat(stats.tree().mergeSteps()).isGreaterThan(OPERATIONS / 200);
             assertThat(stats.tasks()).allSatisfy(task -> assertThat(task.failures()).isZero());
             assertThat(events).isEmpty();
             ledger.checkBalances(store);

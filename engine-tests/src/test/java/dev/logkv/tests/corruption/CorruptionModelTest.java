@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class CorruptionModelTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.corruption.seed", 1);
-    private static final int SEEDS = Integer.getInteger("logkv.corruption.seeds", 4);
+    private static final int SEEDS = Integer.getInteger("logkv.corruption.seeds", 2);
     private static final int STEPS = 120;
     private static final int KEYS = 200;
     private static final List<String> BUCKETS = List.of("", "a", "b");

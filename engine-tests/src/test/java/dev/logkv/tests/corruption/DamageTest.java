@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Durability;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.testkit.Change;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.Test;
  * was written changes nothing. Never is anything read that was not written.
  */
 public class DamageTest {
+
+    /** The step between the byte offsets and file lengths that are tried. */
+    private static final int STRIDE = Effort.of(7, 1);
 
     private static final int HEADER_BYTES = 96;
     private static final int SECTOR_BYTES = 512;
@@ -116,7 +120,7 @@ public class DamageTest {
         int opened = 0;
         for (String name : store.logs().keySet()) {
             byte[] content = store.content(name);
-            for (int at = 0; at < content.length; at++) {
+            for (int at = 0; at < content.length; at += STRIDE) {
                 boolean allBits = at < HEADER_BYTES;
                 for (int bit = 0; bit < (allBits ? 8 : 1); bit++) {
                     byte[] flipped = content.clone();
@@ -248,7 +252,7 @@ public class DamageTest {
         for (DamagedStore store : List.of(bufferedBehind(), closed())) {
             for (String name : store.logs().keySet()) {
                 byte[] content = store.content(name);
-                for (int length = 0; length < content.length + 100; length++) {
+                for (int length = 0; length < content.length + 100; length += STRIDE) {
                     if (length != content.length) {
                         byte[] cut = Arrays.copyOf(content, length);
                         assertRefusedOrBlank(store, name, store.open(store.with(name, cut)));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Repair;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Loss;
@@ -43,6 +44,9 @@ import org.junit.jupiter.api.Test;
 
 /** Repairs small stores, as they are and with damage at every place. */
 class RepairTest {
+
+    /** Multiplies the random step between the byte offsets that are tried. */
+    private static final int STRIDE = Effort.of(5, 1);
 
     private static final int DEFAULT_ID = 1;
 
@@ -95,7 +99,7 @@ class RepairTest {
             for (String name : store.needed()) {
                 byte[] content = store.content(name);
                 int end = usedBytes(content);
-                for (int at = random.nextInt(7); at < end; at += 1 + random.nextInt(28)) {
+                for (int at = random.nextInt(7); at < end; at += 1 + random.nextInt(28 * STRIDE)) {
                     byte[] flipped = content.clone();
                     flipped[at] ^= (byte) (1 << random.nextInt(8));
                     Repaired repaired = store.repair(store.with(name, flipped));
@@ -111,8 +115,8 @@ class RepairTest {
         }
         System.out.printf(
                 Locale.ROOT, "repairs of a flipped byte: %d complete, %d not\n", complete, lossy);
-        assertThat(complete).isGreaterThan(100);
-        assertThat(lossy).isGreaterThan(500);
+        assertThat(complete).isGreaterThan(100 / STRIDE);
+        assertThat(lossy).isGreaterThan(500 / STRIDE);
     }
 
     /** It costs what is in the sectors, as if their bytes had changed, and no more. */
@@ -146,7 +150,7 @@ class RepairTest {
                     assertThat(repaired.isComplete()).as("without %s", name).isFalse();
                 }
                 byte[] content = store.content(name);
-                for (int i = 0; i < 20; i++) {
+                for (int i = 0; i < 20 / STRIDE; i++) {
                     int length = random.nextInt(content.length);
                     byte[] shortened = Arrays.copyOf(content, length);
                     Repaired repaired = store.repair(store.with(name, shortened));

@@ -3,6 +3,7 @@ package dev.logkv.tests.corruption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKVException;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.Test;
  * what can be read is right. Nothing is ever absent that was there.
  */
 public class TreeDamageTest {
+
+    /** The step between the byte offsets and file lengths that are tried. */
+    private static final int STRIDE = Effort.of(7, 1);
 
     private static final int FOOTER_BYTES = 256;
     private static final int TABLE_HEADER_BYTES = 64;
@@ -88,7 +92,7 @@ public class TreeDamageTest {
         for (DamagedStore store : stores()) {
             for (String name : tables(store)) {
                 byte[] content = store.content(name);
-                for (int at = 0; at < content.length; at++) {
+                for (int at = 0; at < content.length; at += STRIDE) {
                     byte[] flipped = content.clone();
                     flipped[at] ^= (byte) (1 << random.nextInt(8));
                     boolean atEnds = at < TABLE_HEADER_BYTES || at >= content.length - FOOTER_BYTES;
@@ -111,8 +115,8 @@ public class TreeDamageTest {
                 refused,
                 unreadable,
                 harmless);
-        assertThat(refused).isGreaterThan(1_000);
-        assertThat(unreadable).isGreaterThan(1_000);
+        assertThat(refused).isGreaterThan(1_000 / STRIDE);
+        assertThat(unreadable).isGreaterThan(1_000 / STRIDE);
         assertThat(harmless).as("padding").isLessThan(unreadable / 4);
     }
 
@@ -147,7 +151,7 @@ public class TreeDamageTest {
         assertThat(store.values()).anyMatch(name -> SegmentFiles.number(name).isPresent());
         for (String name : store.values()) {
             byte[] content = store.content(name);
-            for (int at = 0; at < content.length; at += 1 + random.nextInt(3)) {
+            for (int at = 0; at < content.length; at += STRIDE + random.nextInt(3)) {
                 byte[] flipped = content.clone();
                 flipped[at] ^= (byte) (1 << random.nextInt(8));
                 switch (outcome(store, name, flipped)) {
@@ -163,7 +167,7 @@ public class TreeDamageTest {
                 refused,
                 unreadable);
         assertThat(refused).isPositive();
-        assertThat(unreadable).isGreaterThan(2_000);
+        assertThat(unreadable).isGreaterThan(2_000 / STRIDE);
     }
 
     /** Opens with a damaged file, and returns what came of it: the file is named if anything. */
@@ -213,7 +217,7 @@ public class TreeDamageTest {
         boolean isInZeros =
                 length < zeros
                         && Arrays.mismatch(content, length, zeros, ZEROS, 0, zeros - length) < 0;
-        return isInZeros && OPENED_MIN == 0 ? ZEROS_STEP : 1;
+        return isInZeros && OPENED_MIN == 0 ? ZEROS_STEP : STRIDE;
     }
 
     private static void assertRefused(DamagedStore store, String name, byte[] content, String what)
@@ -263,7 +267,7 @@ public class TreeDamageTest {
             while (content[end - 1] == 0) {
                 end--;
             }
-            for (int at = 0; at < Math.min(end + 1_000, content.length); at++) {
+            for (int at = 0; at < Math.min(end + 1_000, content.length); at += STRIDE) {
                 byte[] flipped = content.clone();
                 flipped[at] ^= (byte) (1 << random.nextInt(8));
                 switch (store.open(store.with(name, flipped))) {
@@ -289,8 +293,8 @@ public class TreeDamageTest {
                 refused,
                 missed,
                 opened);
-        assertThat(refused).isGreaterThan(200);
-        assertThat(opened).isGreaterThanOrEqualTo(2_000);
+        assertThat(refused).isGreaterThan(200 / STRIDE);
+        assertThat(opened).isGreaterThanOrEqualTo(2_000 / STRIDE);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies small stores, as they are and with damage at every place. */
 class VerifyTest {
+
+    /** Multiplies the random step between the byte offsets that are tried. */
+    private static final int STRIDE = Effort.of(5, 1);
 
     private final SplittableRandom random = new SplittableRandom(21);
 
@@ -87,7 +91,9 @@ class VerifyTest {
                 if (records > 0 && store.values().contains(name)) {
                     end = store.startOfLastRecord(name); // only tables tell that it was there
                 }
-                for (int at = 0; at < end; at += at < used ? 1 + random.nextInt(9) : 1_997) {
+                for (int at = 0;
+                        at < end;
+                        at += at < used ? 1 + random.nextInt(9 * STRIDE) : 1_997) {
                     byte[] flipped = content.clone();
                     flipped[at] ^= (byte) (1 << random.nextInt(8));
                     Verification found = store.verify(store.with(name, flipped));
@@ -109,7 +115,7 @@ class VerifyTest {
         }
         System.out.printf(
                 Locale.ROOT, "flipped bytes: %d problems, %d torn tails\n", problems, notes);
-        assertThat(problems).isGreaterThan(4_000);
+        assertThat(problems).isGreaterThan(4_000 / STRIDE);
     }
 
     /** Returns how many bytes there are up to the last one that is not zero. */

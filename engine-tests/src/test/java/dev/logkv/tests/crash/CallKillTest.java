@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.DiskGround;
@@ -37,7 +38,7 @@ class CallKillTest {
     private static final long SEED = Long.getLong("logkv.calls.seed", 1);
 
     /** One call in so many; the ordinary run has a few JVMs to kill, no more. */
-    private static final int STRIDE = Integer.getInteger("logkv.calls.stride", 32);
+    private static final int STRIDE = Integer.getInteger("logkv.calls.stride", Effort.of(80, 32));
 
     private static final String MERGES = "merges down the levels";
 

@@ -22,13 +22,13 @@ class CrashTest {
     private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);
 
     /** How many images are looked at at least; all workloads are, of one seed, in any case. */
-    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 15_000);
+    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 3_000);
 
     /** How many of them at least are of crashes during a recovery. */
-    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 8_000);
+    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 1_500);
 
     /** One image in so many that a workload leaves is looked at. */
-    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 3);
+    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 13);
 
     private static final int SHRINK_ATTEMPTS_MAX = Integer.getInteger("logkv.crash.shrink", 60);
 

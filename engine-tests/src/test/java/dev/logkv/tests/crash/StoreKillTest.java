@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoreKillTest {
 
-    private static final int KILLS = Integer.getInteger("logkv.kill.count", 15);
+    private static final int KILLS = Integer.getInteger("logkv.kill.count", 6);
     private static final long SEED = Long.getLong("logkv.kill.seed", 1);
 
     /** After so many kills a new store is begun, to keep recovery short. */

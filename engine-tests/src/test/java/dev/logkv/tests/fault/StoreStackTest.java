@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ class StoreStackTest {
                                 };
                     };
             write.run(); // a class whose initializer overflows is unusable for good
-            for (acknowledged = 1; acknowledged <= 3; acknowledged++) {
+            for (acknowledged = 1; acknowledged <= Effort.of(1, 3); acknowledged++) {
                 FutureTask<?> deep = new FutureTask<>(() -> runAtEndOfStack(write), null);
                 new Thread(null, deep, "deep", STACK_BYTES).start();
                 do {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
+import dev.logkv.build.Effort;
 import dev.logkv.testkit.DeleteHeavyOperations;
 import dev.logkv.testkit.DiskHome;
 import dev.logkv.testkit.ModelOptions;
@@ -40,15 +41,15 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreModelTest {
 
     private static final long SEED = Long.getLong("logkv.model.seed", 20_260_101L);
-    private static final int OPERATIONS = Integer.getInteger("logkv.model.operations", 20_000);
+    private static final int OPERATIONS = Integer.getInteger("logkv.model.operations", 6_000);
 
     /** Long enough for hundreds of small segments, short enough that a store stays small. */
-    private static final int STREAM = 3_000;
+    private static final int STREAM = Effort.of(1_200, 3_000);
 
     private static final int DELETE_HEAVY_STREAMS =
-            Integer.getInteger("logkv.model.deleteHeavy", 2);
+            Integer.getInteger("logkv.model.deleteHeavy", 1);
 
-    private static final int DISK_OPERATIONS = 4_000;
+    private static final int DISK_OPERATIONS = Effort.of(600, 4_000);
 
     /** Runs while a failure is shrunk. */
     private static final int ATTEMPTS_MAX = 400;

@@ -8,6 +8,7 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.BusyWriter;
 import dev.logkv.tests.support.ReadingProgram;
 import dev.logkv.tests.support.TreeStore;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Stores that are read by one process and written to by another, or by none. */
 class ReadOnlyProcessTest {
 
-    private static final int WRITERS = 3;
+    private static final int WRITERS = Effort.of(2, 3);
     private static final int ROUNDS = 60;
 
     @TempDir private Path temp;

@@ -11,6 +11,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.TreeStore;
 import java.io.File;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class ReadOnlyStoreTest {
         Path store = temp.resolve("store");
         LogKV db = TreeStore.open(store);
         try (LogKV reader = LogKV.openReadOnly(store)) {
-            for (int i = 0; i < 250; i++) {
+            for (int i = 0; i < Effort.of(80, 250); i++) {
                 for (int n = random.nextInt(8); n >= 0; n--) {
                     change(db, random);
                 }
@@ -234,7 +235,7 @@ class ReadOnlyStoreTest {
                                         }
                                     });
             try (LogKV reader = LogKV.openReadOnly(store)) {
-                for (int i = 0; i < 300; i++) {
+                for (int i = 0; i < Effort.of(60, 300); i++) {
                     if (i % 20 == 0) {
                         try (LogKV other = LogKV.openReadOnly(store)) {
                             assertThat(TreeStore.content(other).values().stream().distinct())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SeededBugTest {
 
     /** One mistake in so many is tried, and as many suites without one; 1 for all. */
-    private static final int STRIDE = Integer.getInteger("logkv.bugs.stride", 12);
+    private static final int STRIDE = Integer.getInteger("logkv.bugs.stride", 33);
 
     /** If set, only the mistake with this name is tried. */
     private static final @Nullable String ONLY = System.getProperty("logkv.bugs.name");

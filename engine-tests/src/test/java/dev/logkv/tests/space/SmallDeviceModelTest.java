@@ -8,6 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.build.Effort;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 class SmallDeviceModelTest {
 
-    private static final int SEEDS = Integer.getInteger("logkv.space.seeds", 2);
+    private static final int SEEDS = Integer.getInteger("logkv.space.seeds", Effort.of(1, 2));
     private static final long FIRST_SEED = Long.getLong("logkv.space.seed", 1);
 
     private static final long DEVICE_BYTES_MIN = 4 << 20;

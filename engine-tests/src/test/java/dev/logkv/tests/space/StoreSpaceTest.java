@@ -15,6 +15,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.log.retention.Holds;
@@ -436,7 +437,7 @@ class StoreSpaceTest {
     /** Tables of short keys without values are larger than the log that they come from. */
     @Test
     void deviceFull_inAFlushOfShortKeys_waitsForSpace() {
-        for (long room = 300 << 10; room < 2_400 << 10; room += 300 << 10) {
+        for (long room = 300 << 10; room < 2_400 << 10; room += Effort.of(900, 300) << 10) {
             try (SimulatedFileSystem small = SimulatedFileSystem.inMemory()) {
                 flushShortKeys(small, room);
             }
