@@ -11,7 +11,7 @@
     <packaging>pom</packaging>
 
     <name>LogKV</name>
-    <description>A persistent key-value store for the JVM: the log is the database.</description>
+    <description>A persistent, ordered key-value store for the JVM: an LSM tree whose write-ahead log is also its value log.</description>
     <url>${logkv.url}</url>
 
     <licenses>
@@ -507,6 +507,37 @@
     </build>
 
     <profiles>
+        <!-- Many tests provoke warnings. Unless -Dtest selects tests, their output goes to
+             target/surefire-reports instead of the console. -->
+        <profile>
+            <id>quiet</id>
+            <activation>
+                <property>
+                    <name>!test</name>
+                </property>
+            </activation>
+            <properties>
+                <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+            </properties>
+        </profile>
+        <!-- The large counts of every suite, see docs/testing.md. Modules add their own. -->
+        <profile>
+            <id>crash</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <logkv.effort>full</logkv.effort>
+                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <!-- Adds what a public Maven repository requires. See CONTRIBUTING.md. -->
         <profile>
             <id>publish</id>
@@ -674,7 +705,7 @@
             </modules>
         </profile>
         <!-- Adapters for other engines, and microbenchmarks: 130 MB of libraries that the default
-             build does not need. Built by benchmarks/run.sh and benchmarks/micro.sh. -->
+             build does not need. Built by benchmarks/run.sh. -->
         <profile>
             <id>benchmarks</id>
             <modules>

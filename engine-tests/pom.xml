@@ -84,7 +84,6 @@
                                 <logkv.model.deleteHeavy>500</logkv.model.deleteHeavy>
                                 <logkv.queues.steps>30000</logkv.queues.steps>
                                 <logkv.transactions.count>1000000</logkv.transactions.count>
-                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
                                 <logkv.systems.tests>all</logkv.systems.tests>
                                 <logkv.year.seeds>50</logkv.year.seeds>
                                 <logkv.corruption.seeds>200</logkv.corruption.seeds>

@@ -222,7 +222,7 @@ class CodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> appointments.encode(new Appointment(LocalDate.EPOCH, List.of())))
                 .withMessageContaining("component day of ")
-                .withMessageContaining("value of a wrong type: ");
+                .withMessageContaining("value has the wrong type: ");
     }
 
     @Test
@@ -258,18 +258,18 @@ class CodecTest {
     void valueThatTheConstructorRefuses_isRefusedWithItsReason() {
         Codec<Positive> numbers = Codec.ofRecord(MethodHandles.lookup(), Positive.class);
 
-        assertRefused(numbers, "010580000000", "refuses what was stored: not positive: 0");
-        assertRefused(numbers, "0100", "refuses what was stored: java.lang.NullPointerException");
+        assertRefused(numbers, "010580000000", "rejected the stored components: not positive: 0");
+        assertRefused(numbers, "0100", "rejected the stored components: java.lang.NullPointerException");
     }
 
     @Test
     void malformedRecords_areRefusedWithTheirComponent() {
         assertRefused(PEOPLE, "", "Person with at most 3 components, found 0 bytes");
         assertRefused(PEOPLE, "01", "component name of ");
-        assertRefused(PEOPLE, "0104", "expected 3 more bytes at 2");
-        assertRefused(PEOPLE, "018000", "expected a length before 3"); // overlong encoding
-        assertRefused(PEOPLE, "01ffffffff0f", "expected a length before 6"); // beyond an int
-        assertRefused(PEOPLE, "01ffffffffffff", "expected a length before 6");
+        assertRefused(PEOPLE, "0104", "expected 3 more bytes at offset 2");
+        assertRefused(PEOPLE, "018000", "expected a valid length before offset 3"); // overlong encoding
+        assertRefused(PEOPLE, "01ffffffff0f", "expected a valid length before offset 6"); // beyond an int
+        assertRefused(PEOPLE, "01ffffffffffff", "expected a valid length before offset 6");
         assertRefused(PEOPLE, "0202610261", "component age of ");
         assertRefused(PEOPLE, "01026100", "expected nothing after 1 components");
     }
@@ -282,7 +282,7 @@ class CodecTest {
                 .withMessageContaining("no codec for java.time.LocalDate; pass one for this type");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Codec.ofRecord(MethodHandles.lookup(), Boxes.class))
-                .withMessageContaining("the type T is not known");
+                .withMessageContaining("the type T cannot be resolved");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Codec.ofRecord(MethodHandles.lookup(), RawList.class))
                 .withMessageContaining("declare it as java.util.List<...>");
@@ -292,7 +292,7 @@ class CodecTest {
     void lookupThatCannotUseTheRecord_isRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Codec.ofRecord(MethodHandles.publicLookup(), Person.class))
-                .withMessageContaining("cannot use the record dev.logkv.CodecTest$Person")
+                .withMessageContaining("cannot access the record dev.logkv.CodecTest$Person")
                 .withMessageContaining("call MethodHandles.lookup() in a class that can");
     }
 
@@ -304,7 +304,7 @@ class CodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NEW.encode(task))
                 .withMessageContaining("component owner of ")
-                .withMessageContaining("null, expected an Optional, which can be empty");
+                .withMessageContaining("an Optional must not be null");
     }
 
     @Test

@@ -364,8 +364,8 @@ class KeyCodecTest {
     @Test
     void bytesThatStandForNothing_areRefused() {
         assertRefused(KeyCodec.ofBoolean(), "02", "expected 00 or 01 for a boolean");
-        assertRefused(KeyCodec.ofDouble(), "fff8000000000001", "whose only NaN");
-        assertRefused(KeyCodec.ofDouble(), "0007ffffffffffff", "whose only NaN");
+        assertRefused(KeyCodec.ofDouble(), "fff8000000000001", "NaN must be");
+        assertRefused(KeyCodec.ofDouble(), "0007ffffffffffff", "NaN must be");
         assertRefused(KeyCodec.ofInstant(), "80000000000000003b9aca00", "range");
         assertRefused(KeyCodec.ofInstant(), "ffffffffffffffff00000000", "range");
         assertRefused(KeyCodec.ofInstant(), "000000000000000000000000", "range");
@@ -383,14 +383,14 @@ class KeyCodecTest {
         "80000001ff"
     })
     void wholeNumberInAnotherForm_isRefused(String hex) {
-        assertRefused(KeyCodec.ofBigInteger(), hex, "expected a whole number after its length");
+        assertRefused(KeyCodec.ofBigInteger(), hex, "expected a length-prefixed BigInteger");
     }
 
     @Test
     void reversedKeyWithoutItsEnd_orWithMoreAfterIt_isRefused() {
         KeyCodec<String> reversed = KeyCodec.ofString().reversed();
 
-        assertRefused(reversed, "9e", "expected 00 after text or bytes");
+        assertRefused(reversed, "9e", "expected the terminator 00");
         assertRefused(reversed, "9eff9e", "expected one value in descending order");
     }
 

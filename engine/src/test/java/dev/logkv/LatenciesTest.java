@@ -39,14 +39,14 @@ class LatenciesTest {
         for (double percent : new double[] {-1, 100.1, Double.NaN}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> LATENCY.percentile(percent))
-                    .withMessageContaining("allowed are 0 to 100");
+                    .withMessageContaining("must be between 0 and 100");
         }
     }
 
     @Test
     void toString_hasTheMainFigures() {
         assertThat(LATENCY)
-                .hasToString("100 of 0.06 us on average, 99 % within 0.06 us, the longest 0.95 us");
+                .hasToString("count 100, mean 0.06 us, p99 0.06 us, max 0.95 us");
         assertThat(NONE).hasToString("none");
     }
 

@@ -102,16 +102,16 @@ class TupleCodecTest {
     void wrongNumbersOfParts_areRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PAIRS.encode(List.of("a")))
-                .withMessage("a key of 1 parts, expected 2");
+                .withMessage("the key has 1 parts; expected 2");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PAIRS.prefix("a", 1L, 2L))
-                .withMessage("3 first parts, at most 2");
+                .withMessage("3 parts; must have at most 2");
         assertThatIllegalArgumentException()
                 .isThrownBy(KeyCodec::ofTuple)
-                .withMessage("a key of 0 parts, at least 1");
+                .withMessage("a composite key must have at least 1 part");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyCodec.ofRecord(MethodHandles.lookup(), Nothing.class))
-                .withMessage("a key of 0 parts, at least 1");
+                .withMessage("a composite key must have at least 1 part");
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () ->
@@ -125,7 +125,7 @@ class TupleCodecTest {
     void nullParts_areRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> VISITS.encode(new Visit("ada", null)))
-                .withMessage("part 2 of a key is null; a key has no null");
+                .withMessage("part 2 of a key is null; key parts must not be null");
     }
 
     @Test
@@ -133,7 +133,7 @@ class TupleCodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyCodec.ofRecord(MethodHandles.lookup(), Tags.class))
                 .withMessageContaining("component tags of ")
-                .withMessageContaining("no codec keeps the order of java.util.List");
+                .withMessageContaining("no order-preserving codec for java.util.List");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyCodec.ofRecord(MethodHandles.lookup(), Loop.class))
                 .withMessageContaining("component next of ");
@@ -141,7 +141,7 @@ class TupleCodecTest {
 
     @Test
     void malformedKeys_areRefusedWithTheirPart() {
-        assertRefused(PAIRS, "61", "part 1 of a key: expected 00 after text or bytes");
+        assertRefused(PAIRS, "61", "part 1 of a key: expected the terminator 00");
         assertRefused(PAIRS, "610300", "part 2 of a key: expected a long of 8 bytes, found 0");
         assertRefused(PAIRS, "6101", "part 1 of a key: expected 01 or 02 after 01");
         assertRefused(PAIRS, "610103", "part 1 of a key: expected 01 or 02 after 01");

@@ -196,7 +196,7 @@ class MainTest {
 
         assertThat(result.exitCode()).isEqualTo(3);
         assertThat(result.err())
-                .contains("000000000001.log is damaged at offset 96")
+                .contains("000000000001.log is corrupt at offset 96")
                 .contains("'logkv dump " + segment + "' prints the file");
         assertThat(result.err().lines()).hasSize(1);
         assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);

@@ -78,7 +78,7 @@ class Lz4TableTest {
         Table table = Table.open(directory, 1, STORE_ID, arena, null);
         assertThatThrownBy(() -> table.cursor(null, null, false).next())
                 .isInstanceOf(LogKVException.Corruption.class)
-                .hasMessageContaining("000000000001.table is damaged at offset 64");
+                .hasMessageContaining("000000000001.table is corrupt at offset 64");
     }
 
     private TableProperties write(long number) throws IOException {

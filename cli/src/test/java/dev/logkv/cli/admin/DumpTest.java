@@ -56,7 +56,7 @@ class DumpTest {
 
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out())
-                .contains(": table ", "data block", "btc", "4411.99", "every part is whole");
+                .contains(": table ", "data block", "btc", "4411.99", "every part is intact");
     }
 
     @Test
@@ -120,7 +120,7 @@ class DumpTest {
             for (Path file : List.of(empty, text)) {
                 Cli.Result result = Cli.run("dump", file);
                 assertThat(result.exitCode()).as(file + result.err()).isEqualTo(3);
-                assertThat(result.err()).contains(file.getFileName() + " is damaged at offset ");
+                assertThat(result.err()).contains(file.getFileName() + " is corrupt at offset ");
             }
         }
         Path renamed = Files.copy(table, temp.resolve("000000000009.log"));

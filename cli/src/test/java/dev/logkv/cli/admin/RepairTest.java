@@ -59,7 +59,7 @@ class RepairTest {
 
         assertThat(result.exitCode()).isEqualTo(3);
         assertThat(result.out())
-                .contains(name + " is damaged at offset 64: ")
+                .contains(name + " is corrupt at offset 64: ")
                 .contains("operations lost: ", ", on keys from the list of buckets, key ")
                 .contains("repaired: ");
         assertThat(Cli.run("scan", target).out()).isEqualTo("eth\t180.04\n");
@@ -74,7 +74,7 @@ class RepairTest {
         Cli.Result result = Cli.run("repair", store, target);
 
         assertThat(result.exitCode()).isEqualTo(3);
-        assertThat(result.out()).contains("in doubt: there is no undamaged manifest");
+        assertThat(result.out()).contains("in doubt: there is no intact manifest");
         assertThat(Cli.run("scan", target).out()).isEqualTo("btc\t4411.99\neth\t180.04\n");
     }
 

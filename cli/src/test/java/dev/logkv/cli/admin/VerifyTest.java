@@ -48,7 +48,7 @@ class VerifyTest {
 
         assertThat(result.exitCode()).isEqualTo(3);
         assertThat(result.out())
-                .contains(table.getFileName() + " is damaged at offset 64: ")
+                .contains(table.getFileName() + " is corrupt at offset 64: ")
                 .contains(
                         "; operations that cannot be read: 1, on keys from the default bucket, key ")
                 .contains("corrupt (problems: 1): ")

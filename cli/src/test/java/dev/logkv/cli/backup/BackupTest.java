@@ -100,7 +100,7 @@ class BackupTest {
                 .contains("\"sound\":[1]}");
         Cli.Result refused = Cli.run("restore", backups, temp.resolve("target"));
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.DAMAGE);
-        assertThat(refused.err()).contains(table.getFileName() + " is damaged");
+        assertThat(refused.err()).contains(table.getFileName() + " is corrupt");
         assertThat(temp.resolve("target")).doesNotExist();
     }
 
@@ -183,8 +183,8 @@ class BackupTest {
         assertFails(2, "is not a size", "backup", store, backups, "--keep-log", "much");
         assertFails(2, "there is no backup 7", "restore", backups, target, "--backup", 7);
         assertFails(
-                2, "the first moment after", "restore", backups, target, "--until", "2020-01-01");
-        assertFails(2, "the last moment before", "restore", backups, target, "--sequence", 99);
+                2, "the nearest later point", "restore", backups, target, "--until", "2020-01-01");
+        assertFails(2, "the nearest earlier point", "restore", backups, target, "--sequence", 99);
         assertFails(
                 2, "mutually exclusive", "restore", backups, target, "--backup=1", "--sequence=1");
         assertThat(target).doesNotExist();

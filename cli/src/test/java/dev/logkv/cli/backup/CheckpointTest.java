@@ -40,7 +40,7 @@ class CheckpointTest {
         Files.writeString(full.resolve("file"), "text");
         Cli.run("put", store, "a", "1");
 
-        assertRefused("is not empty; a store is copied into a new directory", store, full);
+        assertRefused("is not empty; copy the store into a new or empty directory", store, full);
         assertRefused("because one contains the other", store, temp);
         assertRefused("because one contains the other", store, store.resolve("copy"));
         assertThat(Cli.run("checkpoint", temp.resolve("none"), temp.resolve("copy")).exitCode())

@@ -154,7 +154,7 @@ class GoldenBackupTest {
                 .contains("  made            2023-11-14T22:14:20Z\n")
                 .contains("  log kept        1,073,741,824 bytes\n")
                 .contains("  000000000012-40000-0a0b0c0d.table, 40,000 bytes, checksum 0a0b0c0d\n")
-                .contains("after the tables with segment 3\n")
+                .contains("unflushed from segment 3\n")
                 .contains("    operations 1,501 to 1,599, from 2023-11-14T22:13:50Z to 2023-11-14");
     }
 }

@@ -71,7 +71,7 @@ class GoldenTableTest {
                 .contains("expires 2023-11-14T22:13:20Z")
                 .contains("60: delete from bucket 2, key \"xrp-eth/05\" to bucket 2, key \"xrp-")
                 .contains("locator, 4 lines, 24 slots used, 0 lines overflowed")
-                .endsWith("every part is whole\n");
+                .endsWith("every part is intact\n");
     }
 
     @Test

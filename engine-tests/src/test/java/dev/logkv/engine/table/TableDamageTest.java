@@ -82,7 +82,7 @@ class TableDamageTest {
 
             assertThatThrownBy(() -> open(sealed).verify())
                     .isInstanceOf(Corruption.class)
-                    .hasMessageContaining("the index does not tell where block " + block);
+                    .hasMessageContaining("the index has an invalid entry for block " + block);
         }
     }
 

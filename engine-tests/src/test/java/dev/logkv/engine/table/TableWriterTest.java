@@ -260,7 +260,7 @@ class TableWriterTest {
     void settings_withBlocksOutOfRange_areRefused(int blockBytes) {
         assertThatThrownBy(() -> TableFixture.settings(blockBytes, null))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("at least 256");
+                .hasMessageContaining("between 256 and");
     }
 
     private static Entry entry(String key, long sequence) {

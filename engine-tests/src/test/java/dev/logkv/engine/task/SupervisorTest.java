@@ -98,8 +98,8 @@ final class SupervisorTest {
                         new Event.TaskFailed("compactor", 5, 50, cause),
                         new Event.TaskFailed("compactor", 6, Event.TaskFailed.NO_RETRY, cause));
         assertThat(escalations).containsExactly("compactor: " + cause);
-        assertThat(events.getFirst().message()).contains("runs again in 10 ms");
-        assertThat(events.getLast().message()).contains("is given up");
+        assertThat(events.getFirst().message()).contains("will be retried in 10 ms");
+        assertThat(events.getLast().message()).contains("failed permanently");
     }
 
     @Test

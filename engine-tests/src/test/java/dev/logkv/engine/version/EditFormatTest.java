@@ -83,7 +83,7 @@ class EditFormatTest {
     void read_unknownKind_isMalformed() {
         assertThatThrownBy(() -> read(new byte[] {99}))
                 .isInstanceOf(EditInput.Malformed.class)
-                .hasMessageContaining("unknown kind 99");
+                .hasMessageContaining("unknown kind of change: 99");
         assertThatThrownBy(() -> read(new byte[] {0})).isInstanceOf(EditInput.Malformed.class);
     }
 

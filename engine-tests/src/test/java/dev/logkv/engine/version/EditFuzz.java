@@ -32,7 +32,7 @@ public final class EditFuzz {
             require(version.nextNumber() > 0, "a number that cannot be given out");
         } catch (IllegalStateException misfit) {
             require(
-                    String.valueOf(misfit.getMessage()).startsWith("the edit does not fit"),
+                    String.valueOf(misfit.getMessage()).startsWith("invalid version edit"),
                     "not a misfit: " + misfit);
         }
     }

@@ -75,7 +75,7 @@ class GoldenManifestTest {
                 .contains("000000000002.manifest: manifest 2, format version 1\n")
                 .contains("store           01234567-89ab-cdef-fedc-ba9876543210\n")
                 .contains("          60  version, ")
-                .contains("run 20, level 0, being merged into run 11, tables 1\n")
+                .contains("run 20, level 0, being compacted into run 11, tables 1\n")
                 .contains("table 21 in run 20\n")
                 .contains("entries 10 (deletes 3, expiring 5, from 2020-09-13T12:26:40.021Z to 20")
                 .contains("from bucket 1, key \"bnb\" to bucket 1, key \"eth\"\n")
@@ -89,7 +89,7 @@ class GoldenManifestTest {
                 .contains("points to values of 2 operations, 2,000 bytes, in 000000000024.values\n")
                 .contains("remove table 21 from run 20\n")
                 .contains("remove run 20\n")
-                .contains("run 8 is not merged any more\n")
+                .contains("run 8 is no longer being compacted\n")
                 .contains("end of the records: no record\n")
                 .contains("runs 2, tables 3, about ");
     }
@@ -101,7 +101,7 @@ class GoldenManifestTest {
         damaged[secondRecord + 10] ^= 1;
         assertThat(dump(damaged))
                 .contains("version, ")
-                .contains("000000000002.manifest is damaged at offset " + secondRecord)
+                .contains("000000000002.manifest is corrupt at offset " + secondRecord)
                 .contains("but another record follows\n");
         assertThatThrownBy(() -> dump(Arrays.copyOf(golden(GOLDEN), 50)))
                 .isInstanceOf(LogKVException.Corruption.class);

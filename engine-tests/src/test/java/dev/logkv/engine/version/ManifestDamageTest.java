@@ -171,9 +171,9 @@ class ManifestDamageTest {
 
     @Test
     void recover_wholeRecordOfNonsense_isRefused() throws IOException {
-        refused(withRecord(ManifestRecord.EDIT, 77), "unknown kind 77");
+        refused(withRecord(ManifestRecord.EDIT, 77), "unknown kind of change: 77");
         refused(withRecord(ManifestRecord.EDIT, 2, 100), "there is no run 100");
-        refused(withRecord(ManifestRecord.EDIT, 2), "goes on behind the end");
+        refused(withRecord(ManifestRecord.EDIT, 2), "extends past the end");
         refused(withRecord(ManifestRecord.VERSION, 1), "expected a record of kind 2, found 1");
         refused(withRecord(9), "expected a record of kind 2, found 9");
     }

@@ -123,7 +123,7 @@ class VersionTest {
 
     @Test
     void apply_whatDoesNotFit_isRefusedByName() {
-        refused("run 9 cannot be added: there is one already", new VersionChange.AddRun(9, 3));
+        refused("run 9 cannot be added: it already exists", new VersionChange.AddRun(9, 3));
         refused("it would be older than run 9", new VersionChange.AddRun(7, 0));
         refused("levels are 0 to 7", new VersionChange.AddRun(100, 8));
         refused("levels are 0 to 7", new VersionChange.AddRun(100, -1));
@@ -135,10 +135,10 @@ class VersionTest {
         refused("there is no run 4", new VersionChange.RemoveRun(4));
         refused("there is no run 4", new VersionChange.AddTable(4, table(41, "a", "b")));
         refused("there is no run 4", new VersionChange.MergeInto(4, 2));
-        refused("run 9 cannot be merged into run 4", new VersionChange.MergeInto(9, 4));
-        refused("which is not behind it", new VersionChange.MergeInto(5, 8));
-        refused("which is not behind it", new VersionChange.MergeInto(2, 2));
-        refused("run 8 lies between them", new VersionChange.MergeInto(9, 5));
+        refused("run 9 cannot be compacted into run 4", new VersionChange.MergeInto(9, 4));
+        refused("which is not below it", new VersionChange.MergeInto(5, 8));
+        refused("which is not below it", new VersionChange.MergeInto(2, 2));
+        refused("run 8 is between them", new VersionChange.MergeInto(9, 5));
         refused("run 5 has it already", new VersionChange.AddTable(5, table(51, "x", "y")));
         refused(
                 "table 51 cannot be in run 9 and in run 5",
@@ -146,10 +146,10 @@ class VersionTest {
         refused(
                 "tables 22 and 100 of run 2 overlap",
                 new VersionChange.AddTable(2, table(100, "h", "l")));
-        refused("it begins at", new VersionChange.AddTable(5, table(100, "y", "x")));
+        refused("is after its last key", new VersionChange.AddTable(5, table(100, "y", "x")));
         refused("numbers begin with 1", new VersionChange.AddTable(5, table(0, "x", "y")));
         refused(
-                "nothing is in it",
+                "it is empty",
                 new VersionChange.AddTable(5, table(100, key("x"), key("y"), -1)));
         TableMeta whole = table(100, "x", "y");
         refused(
@@ -172,7 +172,7 @@ class VersionTest {
                 SampleTables.cut(9, 91, key("c"), 4),
                 SampleTables.cut(9, 91, key("d"), 3));
         refused(
-                "the log cannot begin with",
+                "the start of the log cannot move back",
                 new VersionChange.MoveLog(anchor(5)),
                 new VersionChange.MoveLog(anchor(4)));
     }
@@ -220,8 +220,8 @@ class VersionTest {
         VersionChange.AddRun run = new VersionChange.AddRun(100, 0);
         VersionChange.AddTable table =
                 new VersionChange.AddTable(100, pointing(102, "a", "c", moved));
-        refused("which is not there", run, table);
-        refused("there is one already", segment, segment);
+        refused("which is not in the version", run, table);
+        refused("it already exists", segment, segment);
         refused("of 0 bytes cannot be added", new VersionChange.AddSegment(moved, 0));
         refused(
                 "tables point to 4000 bytes of segment",
@@ -230,7 +230,7 @@ class VersionTest {
                 table,
                 new VersionChange.AddTable(100, pointing(103, "d", "e", moved)));
         refused(
-                "which is part of the log still",
+                "which is still part of the log",
                 new VersionChange.AddSegment(99, 10_000),
                 run,
                 new VersionChange.AddTable(100, pointing(102, "a", "c", 99)));
@@ -251,7 +251,7 @@ class VersionTest {
     @Test
     void apply_removalOfATargetThatIsStillNeeded_isRefused() {
         refused(
-                "run 9 cannot be merged into run 100",
+                "run 9 cannot be compacted into run 100",
                 new VersionChange.AddRun(100, 1),
                 new VersionChange.MergeInto(9, 100),
                 new VersionChange.MergeInto(8, 100),

@@ -204,8 +204,7 @@ class BucketMapTest {
         assertThatThrownBy(() -> part.merge(1, 1L, Long::sum))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "key \"\\x80\\x00\\x00\\x01\" is outside of this part of the map, which has the"
-                                + " keys from \"\\x80\\x00\\x00\\x02\" on");
+                        "key \"\\x80\\x00\\x00\\x01\" is outside the range of this submap, from \"\\x80\\x00\\x00\\x02\" inclusive");
         assertThat(map).containsExactly(Map.entry(1, 1L));
     }
 

@@ -78,7 +78,7 @@ class StoreArgumentsTest {
         byte[] tooLong = new byte[LogKV.KEY_BYTES_MAX + 1];
         Bucket bucket = store.bucket("b");
         Snapshot snapshot = store.snapshot();
-        String message = "key of 65,536 bytes, at most 65,535";
+        String message = "key is 65,536 bytes; must be at most 65,535";
         List.<ThrowingCallable>of(
                         () -> store.put(tooLong, VALUE),
                         () -> bucket.put(tooLong, VALUE, Durability.SYNC),
@@ -108,7 +108,7 @@ class StoreArgumentsTest {
     @Test
     void value_beyondTheLimit_isRefused(@TempDir Path directory) throws Exception {
         assertThat(hugeValue("value-beyond", directory, "-Xmx3g"))
-                .containsExactly("value of 1,073,741,825 bytes, at most 1,073,741,824");
+                .containsExactly("value is 1,073,741,825 bytes; must be at most 1,073,741,824");
     }
 
     /** Writes a gigabyte. */
@@ -165,10 +165,10 @@ class StoreArgumentsTest {
 
     @Test
     void range_withNegativeLimit_isRefused() {
-        assertRefused(() -> Range.all().limit(-1), "limit of -1 entries, at least 0");
+        assertRefused(() -> Range.all().limit(-1), "limit is -1; must be at least 0");
         assertRefused(
                 () -> Range.all().limit(Long.MIN_VALUE),
-                "limit of -9223372036854775808 entries, at least 0");
+                "limit is -9223372036854775808; must be at least 0");
     }
 
     /** Behind the greatest prefixes there is no key, so their upper bound is open. */
@@ -216,10 +216,10 @@ class StoreArgumentsTest {
         store.bucket(longest).put(KEY, VALUE);
         assertThat(store.bucketNames()).containsExactly(longest);
         assertRefused(
-                () -> store.bucket("\u00e9".repeat(128)), "bucket name of 256 bytes, at most 255");
+                () -> store.bucket("\u00e9".repeat(128)), "bucket name is 256 bytes; must be at most 255");
         assertRefused(
                 () -> store.bucket("half\ud83d"),
-                "bucket name with an unpaired surrogate, which UTF-8 cannot encode");
+                "bucket name contains an unpaired surrogate, which UTF-8 cannot encode");
         assertThat(store.bucketNames()).containsExactly(longest);
         assertThat(store.dropBucket("")).isFalse();
         assertThat(store.dropBucket("half\ud83d")).isFalse();
@@ -276,7 +276,7 @@ class StoreArgumentsTest {
     @Test
     void timeToLive_thatIsNone_isRefused() {
         for (Duration none : List.of(Duration.ZERO, Duration.ofNanos(-1), Duration.ofDays(-1))) {
-            String message = "time to live of " + none + ", must be more than zero";
+            String message = "time to live of " + none + " is invalid; must be greater than zero";
             assertRefused(() -> store.put(KEY, VALUE, none), message);
             assertRefused(() -> store.put(KEY, VALUE, none, Durability.SYNC), message);
             assertRefused(() -> store.write(batch -> batch.put(KEY, VALUE, none)), message);
@@ -288,7 +288,7 @@ class StoreArgumentsTest {
                         Duration.ofMillis(Long.MAX_VALUE - VirtualClock.START_MILLIS + 1))) {
             assertThatThrownBy(() -> store.put(KEY, VALUE, tooLong))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("is too long for a clock in milliseconds");
+                    .hasMessageContaining("overflows a timestamp in milliseconds");
         }
         assertThat(store.stats().sequence()).isZero();
     }
@@ -304,27 +304,27 @@ class StoreArgumentsTest {
         Options.Builder builder = Options.builder();
         assertRefused(
                 () -> builder.segmentBytes(4095).build(),
-                "segmentBytes of 4,095, allowed are multiples of 4,096 up to 1,073,741,824");
+                "segmentBytes is 4,095; must be a positive multiple of 4,096, at most 1,073,741,824");
         builder.segmentBytes(4096);
         assertRefused(
-                () -> builder.freeSpaceFloor(-1).build(), "freeSpaceFloor of -1 bytes, at least 0");
+                () -> builder.freeSpaceFloor(-1).build(), "freeSpaceFloor is -1 bytes; must be at least 0");
         builder.freeSpaceFloor(0);
         assertRefused(
                 () -> builder.memoryBudget(1).build(),
-                "memoryBudget of 1 bytes, at least 1,048,576");
+                "memoryBudget is 1 bytes; must be at least 1,048,576");
         builder.memoryBudget(1 << 20);
         for (Duration interval : List.of(Duration.ofMillis(-1), Duration.ofDays(1).plusNanos(1))) {
             assertRefused(
                     () -> builder.syncInterval(interval).build(),
-                    "syncInterval of "
+                    "syncInterval is "
                             + interval
-                            + ", allowed are 0 (no background sync) to PT24H");
+                            + "; must be between 0 (no background sync) and PT24H");
         }
         builder.syncInterval(Duration.ZERO);
         for (Duration timeout : List.of(Duration.ofMillis(-1), Duration.ofDays(1).plusNanos(1))) {
             assertRefused(
                     () -> builder.stallTimeout(timeout).build(),
-                    "stallTimeout of " + timeout + ", allowed are 0 (refuse at once) to PT24H");
+                    "stallTimeout is " + timeout + "; must be between 0 (fail immediately) and PT24H");
         }
     }
 

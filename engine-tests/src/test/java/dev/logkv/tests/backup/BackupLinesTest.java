@@ -73,7 +73,7 @@ class BackupLinesTest {
         home.backups().prune(1); // and with the first backup what is before its log
         assertThatThrownBy(() -> home.backups().restore(RESTORED, wanted, ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("the first moment after it is");
+                .hasMessageContaining("the nearest later point is");
         fs.assertNothingLeaked();
     }
 

@@ -159,7 +159,7 @@ class BackupRetentionTest {
         }
         site.create(COPY);
 
-        assertThatThrownBy(() -> site.textAt(later)).hasMessageContaining("do not have");
+        assertThatThrownBy(() -> site.textAt(later)).hasMessageContaining("do not cover");
     }
 
     @ParameterizedTest
@@ -279,7 +279,7 @@ class BackupRetentionTest {
         assertThat(site.textAt(before)).isEqualTo("before");
         assertThatThrownBy(
                         () -> site.text(new RestorePoint.AtSequence(2), BackupRepository.ANY_LINE))
-                .hasMessageContainingAll("occurs in line 1", "--line");
+                .hasMessageContainingAll("occurs in timeline 1", "--line");
         assertThat(site.backups.prune(1).backups()).isEqualTo(2);
         assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsExactly(2);
         assertThat(site.newestText()).isEqualTo("before");

@@ -310,9 +310,9 @@ class BackupTest {
         assertThatThrownBy(() -> home.check(new RestorePoint.AtSequence(before + 5)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(
-                        "before it is %s, sequence number %s", spans.get(1).last(), before)
+                        "earlier point is %s, sequence number %s", spans.get(1).last(), before)
                 .hasMessageContaining(
-                        "after it is %s, sequence number %s", spans.get(0).first(), after);
+                        "later point is %s, sequence number %s", spans.get(0).first(), after);
         home.check(new RestorePoint.AtSequence(before));
         home.check(new RestorePoint.AtSequence(after));
         home.close();
@@ -373,9 +373,9 @@ class BackupTest {
         Path path = BackupHome.RESTORED;
         assertThatThrownBy(() -> home.backups().restore(path, wanted, 2, ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("do not have sequence number " + later);
+                .hasMessageContaining("do not cover sequence number " + later);
         assertThatThrownBy(() -> home.backups().restore(path, wanted, 3, ProgressListener.NONE))
-                .hasMessageContaining("there is no line 3");
+                .hasMessageContaining("there is no timeline 3");
         home.backups().restore(path, wanted, 1, ProgressListener.NONE);
         home.checkRestored(fs, later);
         BackupHome.delete(fs, path);

@@ -138,7 +138,7 @@ class BackupTimesTest {
         assertThat(site.textAt(first)).isEqualTo("first");
         assertThat(site.textAt(undone)).isEqualTo("undone");
         assertThat(site.textAt(again)).isEqualTo("again");
-        assertRefused(lost, "do not have");
+        assertRefused(lost, "do not cover");
         assertThat(site.backups.prune(1).backups()).isEqualTo(2);
         assertRefused(undone, "did not exist");
     }
@@ -153,7 +153,7 @@ class BackupTimesTest {
         site.create(STORE);
         site.create(COPY);
 
-        assertRefused(both, "line 1 and line 2");
+        assertRefused(both, "timeline 1 and timeline 2");
         assertThat(site.text(new RestorePoint.AtTime(both), 1)).isEqualTo("original");
         assertThat(site.text(new RestorePoint.AtTime(both), 2)).isEqualTo("copy");
         assertThatThrownBy(() -> site.text(new RestorePoint.AtTime(before), 2))

@@ -65,7 +65,7 @@ class CopiedBusyStoreTest {
                 }
                 whole++;
             } catch (LogKVException.Corruption refused) {
-                usedAgain += refused.problem().contains("used it again") ? 1 : 0;
+                usedAgain += refused.problem().contains("recycled it") ? 1 : 0;
             }
         }
         assertThat(whole).isPositive();

@@ -145,7 +145,7 @@ public class DamageTest {
                 opened,
                 cut);
         assertThat(refused).isGreaterThan(opened / 4);
-        assertThat(opened).isGreaterThan(100);
+        assertThat(opened).isGreaterThan(100 / STRIDE);
     }
 
     @Test

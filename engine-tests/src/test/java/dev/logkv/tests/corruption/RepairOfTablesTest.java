@@ -141,7 +141,7 @@ class RepairOfTablesTest {
                 Repaired repaired = store.repair(store.with(name, flipped(store, name, at)));
                 assertOnlyToldIsLost(store, repaired, name);
                 assertThat(told(repaired).losses())
-                        .anyMatch(loss -> loss.problem().contains("may be there again"));
+                        .anyMatch(loss -> loss.problem().contains("may reappear"));
                 damaged++;
             }
         }

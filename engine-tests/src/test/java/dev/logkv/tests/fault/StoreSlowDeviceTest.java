@@ -75,7 +75,7 @@ class StoreSlowDeviceTest {
     void put_deviceHangs_isRefusedAfterTheTimeoutAndGoesOnWhenItWorksAgain() {
         assertThatThrownBy(this::putForEver)
                 .isInstanceOf(LogKVException.Io.class)
-                .hasMessageContaining("no flush has made room for PT0.02S")
+                .hasMessageContaining("no flush freed memory within PT0.02S")
                 .hasMessageContaining("stallTimeout");
         assertThatThrownBy(() -> db.put(key(-1), value(-1), Durability.SYNC))
                 .isInstanceOf(LogKVException.Io.class)
@@ -160,7 +160,7 @@ class StoreSlowDeviceTest {
         List<String> refusals = new ArrayList<>();
         SlowFileSystem manifests =
                 new SlowFileSystem(
-                        name -> name.endsWith(".manifest"),
+                        name -> name.contains(".manifest"),
                         () -> duringEdit.forEach(Runnable::run));
         Options options = Options.builder().stallTimeout(Duration.ZERO).build();
         try (LogKV store =

@@ -109,7 +109,7 @@ class StoreSupervisionTest {
                 try {
                     put(store);
                 } catch (LogKVException.Io e) {
-                    assertThat(e).hasMessageContaining("cannot create segment 2 of the log");
+                    assertThat(e).hasMessageContaining("cannot create log segment 2");
                     assertThat(++refused).isLessThanOrEqualTo(FAILURES_MAX);
                 } catch (LogKVException.ReadOnly e) {
                     readOnly = e;
@@ -227,7 +227,7 @@ class StoreSupervisionTest {
             assertThat(events).singleElement().isInstanceOf(Event.TurnedReadOnly.class);
             assertThat(store.stats().readOnlyReason())
                     .hasValueSatisfying(
-                            reason -> assertThat(reason).contains("a sync of the log failed"));
+                            reason -> assertThat(reason).contains("an fsync of the log failed"));
             assertAllWritesAreRefused(store);
             checkAll(store);
         }

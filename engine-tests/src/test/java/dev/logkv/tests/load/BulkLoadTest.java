@@ -133,7 +133,7 @@ class BulkLoadTest {
                 .hasMessage("no more");
         assertThatThrownBy(() -> db.load(load -> load.put(new byte[70_000], bytes("v"))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("key of 70,000 bytes");
+                .hasMessageContaining("key is 70,000 bytes");
 
         assertThat(text(db)).isEmpty();
         assertThat(db.load(_ -> {})).isZero();

@@ -135,7 +135,7 @@ final class YearBackups {
             check(repository(), new RestorePoint.AtTime(point.millis()), point.content());
             site.count("time restored");
         } catch (IllegalArgumentException e) {
-            assertThat(e).hasMessageFindingMatch("ambiguous|do not have|did not exist");
+            assertThat(e).hasMessageFindingMatch("ambiguous|do not cover|did not exist");
             site.count("time refused");
         } catch (LogKVException.Corruption e) {
             if (suspectUpTo == 0 || repository().verify(NONE).isSound()) {

@@ -168,7 +168,7 @@ class ReadOnlyStoreTest {
             }
             assertThatThrownBy(() -> reader.checkpoint(copy))
                     .isInstanceOf(LogKVException.Corruption.class)
-                    .hasMessageContaining("another store has taken the place of this one");
+                    .hasMessageContaining("another store has replaced this one");
             assertThat(copy).doesNotExist();
         }
     }
@@ -196,7 +196,7 @@ class ReadOnlyStoreTest {
             }
             assertThatThrownBy(reader::refresh)
                     .isInstanceOf(LogKVException.Corruption.class)
-                    .hasMessageContaining("another store has taken the place of this one");
+                    .hasMessageContaining("another store has replaced this one");
         }
     }
 

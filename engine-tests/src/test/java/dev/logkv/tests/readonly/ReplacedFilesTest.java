@@ -104,7 +104,7 @@ class ReplacedFilesTest {
         put(copy, 3, true);
         try (LogKV reader = LogKV.openReadOnly(store())) {
             replaceFiles(copy, inPlace);
-            assertRefused(reader, "has taken the place");
+            assertRefused(reader, "has replaced this one");
         }
     }
 
@@ -115,7 +115,7 @@ class ReplacedFilesTest {
         put(store(), 2, false);
         try (LogKV reader = LogKV.openReadOnly(store())) {
             replaceFiles(copy, inPlace);
-            assertRefused(reader, "has taken the place");
+            assertRefused(reader, "has replaced this one");
         }
     }
 
@@ -129,7 +129,7 @@ class ReplacedFilesTest {
             FlatDirectories.empty(store());
             assertRefused(reader, "no store");
             backup.restore(store());
-            assertRefused(reader, "has taken the place");
+            assertRefused(reader, "has replaced this one");
             assertThat(reader.get(key(0))).isEqualTo(key(2));
         }
     }

@@ -112,7 +112,7 @@ class StoreDiskFullTest {
             Path directory = device.root().resolve("store");
             assertThatThrownBy(() -> LogKV.open(directory, options(8 << 20, Durability.BUFFERED)))
                     .isInstanceOf(LogKVException.OutOfSpace.class)
-                    .hasMessageContaining("a floor of 8,388,608");
+                    .hasMessageContaining("free-space floor of 8,388,608");
             try (LogKV store = LogKV.open(directory, options(0, Durability.BUFFERED))) {
                 put(store, 0);
                 checkAll(store, 1);
@@ -161,7 +161,7 @@ class StoreDiskFullTest {
             try {
                 store.compact();
             } catch (LogKVException.OutOfSpace e) {
-                assertThat(e).hasMessageContaining("free some space");
+                assertThat(e).hasMessageContaining("free some disk space");
             }
         } while (n > before);
         return n;
@@ -172,7 +172,7 @@ class StoreDiskFullTest {
             try {
                 put(store, n);
             } catch (LogKVException.OutOfSpace e) {
-                assertThat(e).hasMessageContaining("free some space");
+                assertThat(e).hasMessageContaining("free some disk space");
                 return n;
             }
         }

@@ -256,7 +256,7 @@ class UnreservedSpaceTest {
         try {
             store.put(key(key), value(key, length));
         } catch (LogKVException.OutOfSpace e) {
-            assertThat(e).hasMessageContaining("free some space");
+            assertThat(e).hasMessageContaining("free some disk space");
             return false;
         }
         model.put(key, length);

@@ -25,7 +25,7 @@ class FileFailureTest {
         assertThat(explained(new AccessDeniedException("/data/LOCK")))
                 .isInstanceOf(AccessDeniedException.class)
                 .hasMessage(
-                        "/data/LOCK: permission denied; give it to the user who runs this program");
+                        "/data/LOCK: permission denied; grant access to the user that runs this program");
         assertThat(explained(new NoSuchFileException("/LOCK")))
                 .isInstanceOf(NoSuchFileException.class)
                 .hasMessage("/LOCK: no such file or directory");

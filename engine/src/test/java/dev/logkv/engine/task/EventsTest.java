@@ -169,9 +169,9 @@ final class EventsTest {
                 .extracting(LogRecord::getMessage)
                 .filteredOn(message -> !message.equals(fault.message()))
                 .containsExactly(
-                        "the event listener does not keep up, and has missed 1 events",
-                        "the event listener does not keep up, and has missed 2 events",
-                        "the event listener does not keep up, and has missed 4 events");
+                        "the event listener is too slow and has missed 1 events",
+                        "the event listener is too slow and has missed 2 events",
+                        "the event listener is too slow and has missed 4 events");
     }
 
     @Test

@@ -31,12 +31,12 @@ final class RetryPolicyTest {
     void constructor_valuesOutOfRange_areRefusedByName() {
         assertThatThrownBy(() -> new RetryPolicy(0, 10, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("firstDelayMillis of 0");
+                .hasMessageContaining("firstDelayMillis is 0");
         assertThatThrownBy(() -> new RetryPolicy(10, 9, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("maxDelayMillis of 9");
+                .hasMessageContaining("maxDelayMillis is 9");
         assertThatThrownBy(() -> new RetryPolicy(10, 10, 0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("failuresMax of 0");
+                .hasMessageContaining("failuresMax is 0");
     }
 }

@@ -185,7 +185,7 @@ class PersistenceTest {
 
         assertThatThrownBy(() -> manager().createCache("names", names).get("btc"))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("is damaged at offset");
+                .hasMessageContaining("is corrupt at offset");
     }
 
     /** Corrupts a string wherever it occurs in the store's files. */
@@ -254,7 +254,7 @@ class PersistenceTest {
                 .hasMessageContaining("logkv.memory.bytes is 64 MX: must be a number of bytes");
         assertThatThrownBy(() -> manager("logkv.memory.bytes", "1000"))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("memoryBudget of 1,000 bytes");
+                .hasMessageContaining("memoryBudget is 1,000 bytes");
         assertThatThrownBy(() -> manager("logkv.compression", "gzip"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("logkv.compression is gzip");

@@ -60,7 +60,7 @@ class LogSalvageTest {
         try (Directory directory = new DiskFileSystem().openDirectory(path)) {
             assertThatThrownBy(() -> StoredLog.open(directory, 1))
                     .isInstanceOf(LogKVException.Corruption.class)
-                    .hasMessageContaining("a segment cannot have 4,294,967,297 bytes");
+                    .hasMessageContaining("4,294,967,297 bytes, which exceeds the maximum segment size");
         }
     }
 }
