@@ -95,6 +95,10 @@
         <locales.skip>true</locales.skip>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
+        <!-- Short tests end before the optimizing compiler pays off. Empty for both compilers. -->
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <!-- Test JVMs per module. Each one pays for class loading and JIT compilation again. -->
+        <forkCount>1</forkCount>
         <!-- Compiled into the tests of every module, because the engine cannot depend on the test kit. -->
         <test.shared>${maven.multiModuleProjectDirectory}/testkit/src/shared</test.shared>
     </properties>
@@ -462,9 +466,8 @@
                 <version>3.5.4</version>
                 <configuration>
                     <useModulePath>false</useModulePath>
-                    <forkCount>2</forkCount>
                     <reuseForks>true</reuseForks>
-                    <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jvm.args}</argLine>
+                    <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args}</argLine>
                     <trimStackTrace>false</trimStackTrace>
                     <systemPropertyVariables>
                         <!-- The directory of this pom, for tests that read the sources. -->
@@ -482,7 +485,7 @@
                             <skip>${locales.skip}</skip>
                             <groups>${locales.groups}</groups>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jvm.args} -Duser.language=ar -Duser.country=EG -Dfile.encoding=COMPAT</argLine>
+                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=ar -Duser.country=EG -Dfile.encoding=COMPAT</argLine>
                             <environmentVariables>
                                 <LC_ALL>C</LC_ALL>
                             </environmentVariables>
@@ -498,7 +501,7 @@
                             <skip>${locales.skip}</skip>
                             <groups>${locales.groups}</groups>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata</argLine>
+                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata</argLine>
                         </configuration>
                     </execution>
                 </executions>
@@ -523,6 +526,9 @@
         <!-- The large counts of every suite, see docs/testing.md. Modules add their own. -->
         <profile>
             <id>crash</id>
+            <properties>
+                <test.jit/>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -672,6 +678,8 @@
             <id>fuzz</id>
             <properties>
                 <test>*FuzzTest</test>
+                <test.jit/>
+                <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
                 <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
             </properties>
             <dependencies>

@@ -19,9 +19,8 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <!-- ShapeGrowthTest counts allocated bytes, which must not depend on escape analysis. The default
-             tests are too short for the optimizing compiler to pay off. -->
-        <test.jvm.args>-XX:-DoEscapeAnalysis -XX:TieredStopAtLevel=1</test.jvm.args>
+        <!-- ShapeGrowthTest counts allocated bytes, which must not depend on escape analysis. -->
+        <test.jvm.args>-XX:-DoEscapeAnalysis</test.jvm.args>
     </properties>
 
     <dependencies>

@@ -20,8 +20,6 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <locales.skip>false</locales.skip>
-        <!-- The tests are short, so the optimizing JIT compiler costs more than it saves. -->
-        <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
     </properties>
 
     <dependencies>
@@ -112,9 +110,6 @@
         <!-- The randomized tests at their full counts. -->
         <profile>
             <id>crash</id>
-            <properties>
-                <test.jvm.args/>
-            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -133,11 +128,5 @@
             </build>
         </profile>
         <!-- Fuzzing runs long enough to need the optimizing JIT compiler. -->
-        <profile>
-            <id>fuzz</id>
-            <properties>
-                <test.jvm.args/>
-            </properties>
-        </profile>
     </profiles>
 </project>

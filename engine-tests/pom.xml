@@ -21,6 +21,9 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <locales.skip>false</locales.skip>
+        <!-- The longest module. Its concurrency tests must also meet optimized code. -->
+        <forkCount>2</forkCount>
+        <test.jit/>
         <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module.
              Lincheck attaches an agent, of which the JVM would warn. -->
         <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.jvm.args>

@@ -16,6 +16,8 @@
 
     <properties>
         <locales.skip>false</locales.skip>
+        <!-- Every other module waits for this one. -->
+        <forkCount>2</forkCount>
     </properties>
 
     <!-- Add only test or provided dependencies: the engine has no runtime dependencies. Tests that

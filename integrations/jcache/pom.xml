@@ -19,10 +19,6 @@
         <jcache.version>1.1.1</jcache.version>
         <junit4.version>4.13.2</junit4.version>
         <hamcrest1.version>1.3</hamcrest1.version>
-        <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
-        <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
-        <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
-        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     </properties>
 
     <dependencies>
@@ -90,7 +86,6 @@
                     <execution>
                         <id>default-test</id>
                         <configuration>
-                            <forkCount>1</forkCount>
                             <dependenciesToScan>
                                 <dependency>javax.cache:cache-tests</dependency>
                             </dependenciesToScan>
@@ -179,9 +174,6 @@
         <!-- The randomized tests with their large counts. -->
         <profile>
             <id>crash</id>
-            <properties>
-                <test.jvm.args/>
-            </properties>
             <build>
                 <plugins>
                     <plugin>

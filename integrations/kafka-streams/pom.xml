@@ -24,11 +24,7 @@
         <!-- Tests that need a broker; see the profile of that name. -->
         <excluded.groups>broker</excluded.groups>
         <!-- Mockito attaches an agent, and RocksDB loads a native library. -->
-        <library.jvm.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</library.jvm.args>
-        <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
-        <test.jvm.args>${library.jvm.args} -XX:TieredStopAtLevel=1</test.jvm.args>
-        <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
-        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+        <test.jvm.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 
     <dependencies>
@@ -111,7 +107,6 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <excludedGroups>${excluded.groups}</excludedGroups>
-                    <forkCount>1</forkCount>
                 </configuration>
             </plugin>
             <plugin>
@@ -135,7 +130,7 @@
             <id>broker</id>
             <properties>
                 <excluded.groups/>
-                <test.jvm.args>${library.jvm.args}</test.jvm.args>
+                <test.jit/>
                 <!-- The comparisons print their results. -->
                 <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
                 <test>Broker*Test</test>
@@ -153,9 +148,6 @@
         <!-- The randomized tests with their large counts. -->
         <profile>
             <id>crash</id>
-            <properties>
-                <test.jvm.args>${library.jvm.args}</test.jvm.args>
-            </properties>
             <build>
                 <plugins>
                     <plugin>

@@ -17,10 +17,6 @@
 
     <properties>
         <micrometer.version>1.18.0</micrometer.version>
-        <!-- The tests are too short for the optimizing JIT compiler to pay off. -->
-        <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
-        <!-- Expected warnings go to target/surefire-reports/*-output.txt. -->
-        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     </properties>
 
     <dependencies>
@@ -36,16 +32,4 @@
             <scope>provided</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <forkCount>1</forkCount>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

@@ -259,7 +259,8 @@ class CodecTest {
         Codec<Positive> numbers = Codec.ofRecord(MethodHandles.lookup(), Positive.class);
 
         assertRefused(numbers, "010580000000", "rejected the stored components: not positive: 0");
-        assertRefused(numbers, "0100", "rejected the stored components: java.lang.NullPointerException");
+        assertRefused(
+                numbers, "0100", "rejected the stored components: java.lang.NullPointerException");
     }
 
     @Test
@@ -267,8 +268,10 @@ class CodecTest {
         assertRefused(PEOPLE, "", "Person with at most 3 components, found 0 bytes");
         assertRefused(PEOPLE, "01", "component name of ");
         assertRefused(PEOPLE, "0104", "expected 3 more bytes at offset 2");
-        assertRefused(PEOPLE, "018000", "expected a valid length before offset 3"); // overlong encoding
-        assertRefused(PEOPLE, "01ffffffff0f", "expected a valid length before offset 6"); // beyond an int
+        assertRefused(
+                PEOPLE, "018000", "expected a valid length before offset 3"); // overlong encoding
+        assertRefused(
+                PEOPLE, "01ffffffff0f", "expected a valid length before offset 6"); // beyond an int
         assertRefused(PEOPLE, "01ffffffffffff", "expected a valid length before offset 6");
         assertRefused(PEOPLE, "0202610261", "component age of ");
         assertRefused(PEOPLE, "01026100", "expected nothing after 1 components");

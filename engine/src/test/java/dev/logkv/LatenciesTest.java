@@ -45,8 +45,7 @@ class LatenciesTest {
 
     @Test
     void toString_hasTheMainFigures() {
-        assertThat(LATENCY)
-                .hasToString("count 100, mean 0.06 us, p99 0.06 us, max 0.95 us");
+        assertThat(LATENCY).hasToString("count 100, mean 0.06 us, p99 0.06 us, max 0.95 us");
         assertThat(NONE).hasToString("none");
     }
 

@@ -97,7 +97,8 @@ class NamedRecordCodecTest {
     void decode_boxedOrOptionalComponent_hasTheSameType() {
         record Boxed(Long width, Optional<Long> height) {}
         assertRead(SIZE, new Boxed(3L, Optional.of(4L)));
-        assertRefused(new Boxed(3L, Optional.empty()), Size.class, "rejected the stored components");
+        assertRefused(
+                new Boxed(3L, Optional.empty()), Size.class, "rejected the stored components");
     }
 
     @Test

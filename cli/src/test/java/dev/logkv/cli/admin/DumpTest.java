@@ -82,7 +82,7 @@ class DumpTest {
 
         assertThat(values.exitCode()).as(values.err()).isZero();
         assertThat(values.out()).contains(": value segment ", "btc", "value of 5,000 bytes");
-        assertThat(values.out()).contains("end of the records: the file ends\n");
+        assertThat(values.out()).contains("end of the records: end of file\n");
         assertThat(table.exitCode()).as(table.err()).isZero();
         assertThat(table.out())
                 .contains("value of 5,000 bytes at offset ", " of value segment ")

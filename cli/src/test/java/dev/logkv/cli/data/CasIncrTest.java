@@ -82,7 +82,8 @@ class CasIncrTest {
         assertThat(Cli.run("incr", store, "n").err()).contains("'n' would exceed");
         Cli.run("put", store, "n", Long.toString(Long.MAX_VALUE));
         assertThat(Cli.run("incr", store, "n").err()).contains("would exceed");
-        assertThat(Cli.run("incr", store, "n", "--binary").err()).contains("a counter must be 8 bytes");
+        assertThat(Cli.run("incr", store, "n", "--binary").err())
+                .contains("a counter must be 8 bytes");
     }
 
     @Test

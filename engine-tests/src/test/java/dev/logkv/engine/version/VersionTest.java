@@ -148,9 +148,7 @@ class VersionTest {
                 new VersionChange.AddTable(2, table(100, "h", "l")));
         refused("is after its last key", new VersionChange.AddTable(5, table(100, "y", "x")));
         refused("numbers begin with 1", new VersionChange.AddTable(5, table(0, "x", "y")));
-        refused(
-                "it is empty",
-                new VersionChange.AddTable(5, table(100, key("x"), key("y"), -1)));
+        refused("it is empty", new VersionChange.AddTable(5, table(100, key("x"), key("y"), -1)));
         TableMeta whole = table(100, "x", "y");
         refused(
                 "of which 3 are cut off",

@@ -216,7 +216,8 @@ class StoreArgumentsTest {
         store.bucket(longest).put(KEY, VALUE);
         assertThat(store.bucketNames()).containsExactly(longest);
         assertRefused(
-                () -> store.bucket("\u00e9".repeat(128)), "bucket name is 256 bytes; must be at most 255");
+                () -> store.bucket("\u00e9".repeat(128)),
+                "bucket name is 256 bytes; must be at most 255");
         assertRefused(
                 () -> store.bucket("half\ud83d"),
                 "bucket name contains an unpaired surrogate, which UTF-8 cannot encode");
@@ -307,7 +308,8 @@ class StoreArgumentsTest {
                 "segmentBytes is 4,095; must be a positive multiple of 4,096, at most 1,073,741,824");
         builder.segmentBytes(4096);
         assertRefused(
-                () -> builder.freeSpaceFloor(-1).build(), "freeSpaceFloor is -1 bytes; must be at least 0");
+                () -> builder.freeSpaceFloor(-1).build(),
+                "freeSpaceFloor is -1 bytes; must be at least 0");
         builder.freeSpaceFloor(0);
         assertRefused(
                 () -> builder.memoryBudget(1).build(),
@@ -324,7 +326,9 @@ class StoreArgumentsTest {
         for (Duration timeout : List.of(Duration.ofMillis(-1), Duration.ofDays(1).plusNanos(1))) {
             assertRefused(
                     () -> builder.stallTimeout(timeout).build(),
-                    "stallTimeout is " + timeout + "; must be between 0 (fail immediately) and PT24H");
+                    "stallTimeout is "
+                            + timeout
+                            + "; must be between 0 (fail immediately) and PT24H");
         }
     }
 

@@ -131,7 +131,8 @@ class StoreUpdateTest {
             db.put(KEY, bytes("text"));
             assertThatThrownBy(() -> db.add(KEY, 1))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("a counter must be 8 bytes, but the value of this key has length 4");
+                    .hasMessage(
+                            "a counter must be 8 bytes, but the value of this key has length 4");
             db.put(KEY, Codec.ofLong().encode(Long.MAX_VALUE));
             for (Durability durability : Durability.values()) {
                 assertThatExceptionOfType(ArithmeticException.class)

@@ -48,7 +48,8 @@ class HeldStoreTest {
         Verification found =
                 SimulatedAdmin.of(fs).verify(SimulatedStore.PATH, ProgressListener.NONE);
         assertThat(found.problems()).isEmpty();
-        assertThat(found.notes()).anyMatch(note -> note.toString().contains("retained for a feed or a backup"));
+        assertThat(found.notes())
+                .anyMatch(note -> note.toString().contains("retained for a feed or a backup"));
         assertThat(found.notes()).noneMatch(note -> note.toString().contains("reader.hold"));
     }
 

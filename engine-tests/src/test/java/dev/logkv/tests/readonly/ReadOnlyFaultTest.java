@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ReadOnlyFaultTest {
 
     private static final int KEYS = 100;
-    private static final int ROUNDS = 500;
+    private static final int ROUNDS = Effort.of(200, 500);
 
     private static final Options OPTIONS =
             Options.builder().segmentBytes(4 << 10).memoryBudget(1 << 20).build();

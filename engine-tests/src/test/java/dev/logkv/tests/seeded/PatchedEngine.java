@@ -2,6 +2,7 @@ package dev.logkv.tests.seeded;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.logkv.LogKV;
 import dev.logkv.tests.fault.HeapFaults;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -148,7 +149,7 @@ public final class PatchedEngine extends ClassLoader {
                         "-nowarn",
                         "-implicit:none",
                         "-classpath",
-                        System.getProperty("java.class.path"));
+                        locationOf(LogKV.class) + File.pathSeparator + locationOf(Nullable.class));
         try (Classes classes = new Classes(compiler.getStandardFileManager(null, null, null))) {
             JavaCompiler.CompilationTask task =
                     compiler.getTask(
@@ -164,6 +165,12 @@ public final class PatchedEngine extends ClassLoader {
             }
             return classes.compiled();
         }
+    }
+
+    /** Returns the jar or directory of a class. The whole class path would slow every compile. */
+    private static Path locationOf(Class<?> type) {
+        return Path.of(
+                URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
     /** A source file with a change. */

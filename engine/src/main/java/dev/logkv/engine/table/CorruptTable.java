@@ -37,7 +37,7 @@ public final class CorruptTable {
         this.deletions = read == null ? RangeDeletions.NONE : read;
         table.readWith(index.isWhole() ? index.blocks() : null, read);
         findLostBlocks(); // even if the whole table is lost: catalog entries are never covered by a
-                          // range tombstone
+        // range tombstone
         if (read == null) {
             lost.clear();
             lost.add(table.span());

@@ -158,7 +158,7 @@ public final class FlushTask implements Task {
             if (finished.isHeldNow()) {
                 writePath.forceSealed(
                         segment); // while it is still part of the log, which stays complete after a
-                                  // crash
+                // crash
             }
             context.install(outcome);
             flushes.incrementAndGet();

@@ -3,6 +3,7 @@ package dev.logkv.engine.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Effort;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Keys;
@@ -33,7 +34,7 @@ class MemtableCursorTest {
                 Memtable memtable = memtable(log)) {
             Model model = new Model(FIRST);
             model.assertCursors(random, keys, memtable, 1);
-            for (int round = 0; round < 8; round++) {
+            for (int round = 0; round < Effort.of(4, 8); round++) {
                 int steps = random.nextInt(random.nextBoolean() ? 5 : 600);
                 for (int i = 0; i < steps; i++) {
                     model.step(random, keys, log, memtable);
@@ -110,7 +111,7 @@ class MemtableCursorTest {
         try (TestLog log = new TestLog(16 << 20);
                 Memtable memtable = memtable(log)) {
             Model model = new Model(FIRST);
-            for (int steps = 6_000; steps > 0; steps /= 20) {
+            for (int steps = Effort.of(2_000, 6_000); steps > 0; steps /= 20) {
                 for (int i = 0; i < steps; i++) {
                     model.step(random, keys, log, memtable);
                 }
@@ -213,7 +214,7 @@ class MemtableCursorTest {
         try (TestLog log = new TestLog(16 << 20);
                 Memtable memtable = memtable(log)) {
             Model model = new Model(FIRST);
-            for (int steps = 10_000; steps > 0; steps /= 3) {
+            for (int steps = Effort.of(3_000, 10_000); steps > 0; steps /= 3) {
                 for (int i = 0; i < steps; i++) {
                     model.step(random, keys, log, memtable);
                 }

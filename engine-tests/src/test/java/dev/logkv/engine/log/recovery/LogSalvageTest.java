@@ -60,7 +60,8 @@ class LogSalvageTest {
         try (Directory directory = new DiskFileSystem().openDirectory(path)) {
             assertThatThrownBy(() -> StoredLog.open(directory, 1))
                     .isInstanceOf(LogKVException.Corruption.class)
-                    .hasMessageContaining("4,294,967,297 bytes, which exceeds the maximum segment size");
+                    .hasMessageContaining(
+                            "4,294,967,297 bytes, which exceeds the maximum segment size");
         }
     }
 }
