@@ -105,7 +105,7 @@ class TupleCodecTest {
                 .withMessage("the key has 1 parts; expected 2");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PAIRS.prefix("a", 1L, 2L))
-                .withMessage("3 parts; must have at most 2");
+                .withMessage("the prefix has 3 parts; must have at most 2");
         assertThatIllegalArgumentException()
                 .isThrownBy(KeyCodec::ofTuple)
                 .withMessage("a composite key must have at least 1 part");
@@ -143,8 +143,9 @@ class TupleCodecTest {
     void malformedKeys_areRefusedWithTheirPart() {
         assertRefused(PAIRS, "61", "part 1 of a key: expected the terminator 00");
         assertRefused(PAIRS, "610300", "part 2 of a key: expected a long of 8 bytes, found 0");
-        assertRefused(PAIRS, "6101", "part 1 of a key: expected 01 or 02 after 01");
-        assertRefused(PAIRS, "610103", "part 1 of a key: expected 01 or 02 after 01");
+        assertRefused(PAIRS, "6101", "part 1 of a key: expected 01 or 02 after the escape byte 01");
+        assertRefused(
+                PAIRS, "610103", "part 1 of a key: expected 01 or 02 after the escape byte 01");
         assertRefused(PAIRS, "6100800000000000000000", "expected nothing after part 2 of a key");
     }
 }

@@ -70,16 +70,16 @@ public final class Benchmarks {
         lines.add(
                 "  micro        JMH micro-benchmarks of the hot paths: micro [JMH OPTIONS] [PATTERN...]");
         lines.add(
-                "%nEngines: "
+                "\nEngines: "
                         + String.join(", ", Engines.all().stream().map(EngineKind::name).toList()));
-        lines.add("%nFamilies and their workloads:");
+        lines.add("\nFamilies and their workloads:");
         for (Family family : Families.all()) {
             lines.add("  " + family.name() + ": " + String.join(", ", family.workloads()));
         }
         lines.add(
-                "%nMemory-limited workloads run under benchmarks/limited.sh, and slow-device under benchmarks/slow-device.sh. Relative paths are resolved against the repository root.");
+                "\nMemory-limited workloads run under benchmarks/limited.sh, and slow-device under benchmarks/slow-device.sh. Relative paths are resolved against the repository root.");
         lines.add(
-                "%nExit codes: 0 success; 1 an engine returned a wrong result, failed or timed out; 2 invalid arguments or too little disk space.");
+                "\nExit codes: 0 success; 1 an engine returned a wrong result, failed or timed out; 2 invalid arguments or too little disk space.");
         return lines.toArray(String[]::new);
     }
 }

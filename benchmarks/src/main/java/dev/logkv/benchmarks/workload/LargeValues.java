@@ -17,7 +17,7 @@ final class LargeValues extends Family {
         super(
                 "values-" + prefix,
                 Stream.of("%s-fill", "%s-read", "%s-overwrite", "cost after %s-overwrite")
-                        .map(name -> name.formatted(prefix))
+                        .map(name -> name.replace("%s", prefix))
                         .toList());
         this.prefix = prefix;
         this.valueBytes = valueBytes;

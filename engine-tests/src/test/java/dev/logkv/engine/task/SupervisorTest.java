@@ -99,7 +99,7 @@ final class SupervisorTest {
                         new Event.TaskFailed("compactor", 6, Event.TaskFailed.NO_RETRY, cause));
         assertThat(escalations).containsExactly("compactor: " + cause);
         assertThat(events.getFirst().message()).contains("will be retried in 10 ms");
-        assertThat(events.getLast().message()).contains("failed permanently");
+        assertThat(events.getLast().message()).contains("will not be retried");
     }
 
     @Test

@@ -164,7 +164,7 @@ class VersionTest {
         refused("table 21 cannot be cut: it is not in", SampleTables.cut(5, 21, key("b"), 1));
         refused("table 91 cannot be cut at", SampleTables.cut(9, 91, key("b"), 0));
         refused("table 91 cannot be cut at", SampleTables.cut(9, 91, key("i"), 10));
-        refused("behind 11 entries", SampleTables.cut(9, 91, key("c"), 11));
+        refused("after 11 entries", SampleTables.cut(9, 91, key("c"), 11));
         refused(
                 "and 4 are cut off already",
                 SampleTables.cut(9, 91, key("c"), 4),

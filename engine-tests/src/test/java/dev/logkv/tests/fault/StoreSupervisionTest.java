@@ -116,7 +116,7 @@ class StoreSupervisionTest {
                 }
             }
             assertThat(readOnly)
-                    .hasMessageContaining("the background task 'segment-supply' was given up")
+                    .hasMessageContaining("the background task 'segment-supply' failed permanently")
                     .hasMessageContaining("close it, fix the cause and open it again");
             assertThat(readOnly.getCause()).hasMessageContaining("output error");
             assertThat(retryDelays()).containsExactly(10L, 20L, 40L, 80L, 160L, 320L, 640L, -1L);

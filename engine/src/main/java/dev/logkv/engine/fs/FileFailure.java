@@ -105,7 +105,7 @@ public final class FileFailure {
                 failure instanceof FileSystemException named
                         ? named.getReason()
                         : failure.getMessage();
-        return reason + "; free some space";
+        return reason + "; free some disk space";
     }
 
     private static <T extends FileSystemException> T caused(IOException cause, T explained) {

@@ -233,7 +233,7 @@ public final class Appender {
 
     private LogKVException.OutOfSpace outOfSpace(Throwable cause) {
         return new LogKVException.OutOfSpace(
-                "the disk has no space for this write, although the log was preallocated: free some space",
+                "the disk has no space for this write, although the log was preallocated: free some disk space",
                 cause);
     }
 

@@ -69,7 +69,7 @@ final class LinkedSegments {
                     String.format(
                             Locale.ROOT,
                             "%,d bytes are free in %s, but %s needs %,d for a private copy,"
-                                    + " because it is hard-linked from another directory; free some space",
+                                    + " because it is hard-linked from another directory; free some disk space",
                             free,
                             directory.path(),
                             linked.name(),
