@@ -476,8 +476,9 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <!-- Non-ASCII digits, in a process that can decode only ASCII. -->
-                        <id>test-arabic-c</id>
+                        <!-- All locale hazards in one JVM: Turkish case mapping, Arabic digits and decimal
+                             separator, a half-hour UTC offset, and a process that decodes only ASCII. -->
+                        <id>test-locales</id>
                         <goals>
                             <goal>test</goal>
                         </goals>
@@ -485,23 +486,10 @@
                             <skip>${locales.skip}</skip>
                             <groups>${locales.groups}</groups>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=ar -Duser.country=EG -Dfile.encoding=COMPAT</argLine>
+                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
                             <environmentVariables>
                                 <LC_ALL>C</LC_ALL>
                             </environmentVariables>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- Unusual case mapping, a decimal comma, and a half-hour UTC offset. -->
-                        <id>test-turkish</id>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <skip>${locales.skip}</skip>
-                            <groups>${locales.groups}</groups>
-                            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata</argLine>
                         </configuration>
                     </execution>
                 </executions>
