@@ -11,7 +11,10 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The file of a backup: what was read is written and read again, and plans are made with it. */
+/**
+ * Fuzzes the backup metadata file. An accepted backup must survive being written and read again,
+ * and the histories derived from it must contain it.
+ */
 public final class BackupFuzz {
 
     private static final int FILE_BYTES = 64;
@@ -43,7 +46,7 @@ public final class BackupFuzz {
         }
     }
 
-    /** Returns a copy with its true length, and the checksums that its bytes need. */
+    /** Returns a copy with valid checksums and a correct length field. */
     private static byte[] sealed(byte[] input) {
         byte[] sealed = input.clone();
         if (sealed.length >= BackupFormat.HEADER_BYTES) {

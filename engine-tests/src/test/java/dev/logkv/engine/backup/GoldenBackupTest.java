@@ -31,15 +31,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The bytes of a backup's file, in each version. A golden file never changes after a release: a
- * test that fails here found a change of the format.
+ * Compares each format version of the backup metadata file with its golden file. Golden files never
+ * change after a release, so a failure here means that the format has changed.
  */
 @Tag("text")
 class GoldenBackupTest {
 
     private static final long MILLIS = 1_700_000_000_000L;
 
-    /** Everything that a backup can have. */
+    /** Returns a backup that uses every field of the given format version. */
     private static StoredBackup sample(int format) {
         Lineage lineage =
                 new Lineage(

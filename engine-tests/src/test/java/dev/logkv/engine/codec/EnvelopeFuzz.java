@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
-/** The header of all files: as it is, and with a checksum that is right. */
+/**
+ * Fuzzes the header that all file formats share. Each input is parsed as is and with a valid
+ * checksum; an accepted header must encode to the same bytes.
+ */
 public final class EnvelopeFuzz {
 
     private static final int HEADER_BYTES = 60;
@@ -50,14 +53,18 @@ public final class EnvelopeFuzz {
         }
     }
 
-    /** Returns an input with the checksum that its header needs, if there is room for a header. */
+    /**
+     * Returns a copy of the input with a valid header checksum, if it is long enough for a header.
+     */
     public static byte[] sealed(byte[] input) {
         byte[] sealed = input.clone();
         seal(MemorySegment.ofArray(sealed));
         return sealed;
     }
 
-    /** Writes the checksum of the header that bytes begin with, if there is one. */
+    /**
+     * Fixes the checksum of the header at the start of {@code bytes}, if its length field is valid.
+     */
     public static void seal(MemorySegment bytes) {
         if (bytes.byteSize() < Envelope.BYTES + Integer.BYTES) {
             return;

@@ -7,7 +7,10 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 
-/** Numbers of variable length, at every place of the input: what is read is what is written. */
+/**
+ * Fuzzes varint and varlong decoding at every input offset. An accepted number must encode to the
+ * same bytes.
+ */
 public final class NumberFuzz {
 
     public static final FuzzTarget TARGET =

@@ -18,7 +18,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** After every step, compares what snapshots read with a list of all operations. */
+/**
+ * Model test of flush and compaction. After every step, reads at each snapshot must match a plain
+ * list of all operations.
+ */
 final class CompactionModelTest {
 
     private static final int STEPS_MAX = 500;
@@ -106,9 +109,9 @@ final class CompactionModelTest {
         }
 
         /**
-         * Deletes a range while a snapshot needs what is in it, so that the range deletion gets to
-         * the bottom. Then closes the snapshot and deletes a larger range, into which more is
-         * written.
+         * Deletes a range whose keys a snapshot still needs, so that the range deletion reaches the
+         * bottom level. Then closes the snapshot, deletes a larger range and writes more keys into
+         * it.
          */
         private void deleteTwice() throws IOException {
             snapshots.clear();
@@ -128,7 +131,7 @@ final class CompactionModelTest {
             nowMillis += random.nextInt(400);
         }
 
-        /** Does a step; returns whether there was one to do. */
+        /** Runs one compaction step; returns false if there was nothing to do. */
         private boolean step(boolean everything) throws IOException {
             PickerInput input =
                     new PickerInput(
@@ -146,13 +149,13 @@ final class CompactionModelTest {
             return !(plan instanceof Plan.Nothing);
         }
 
-        /** Tells a step to stop before it is done; nothing may be left of it. */
+        /** Cancels a compaction step and checks that it leaves no files behind. */
         private void cancel(PickerInput input) throws IOException {
             Plan plan = tree.picker.pick(tree.version, input);
             Outcome outcome = tree.execute(plan, snapshots(), nowMillis, new Progress(() -> true));
             if (outcome != null) {
                 outcome.tables()
-                        .forEach(table -> delete(table)); // too small a step to be told anything
+                        .forEach(table -> delete(table)); // too small to check for cancellation
             }
             tree.assertNoOtherFiles();
         }
@@ -165,7 +168,7 @@ final class CompactionModelTest {
             }
         }
 
-        /** Steps until there is nothing left to do. */
+        /** Runs compaction steps until there is nothing left to do. */
         private void settle(boolean everything) throws IOException {
             int steps = 0;
             while (step(everything)) {
@@ -185,7 +188,7 @@ final class CompactionModelTest {
             }
         }
 
-        /** Checks that nothing is left that could have been removed. */
+        /** Checks that at most the bottom run remains, without tombstones or dead data. */
         private void checkSettled() {
             assertTrue(tree.version.runs().size() <= 1, () -> "seed " + seed);
             if (!tree.version.runs().isEmpty()) {

@@ -14,10 +14,13 @@ import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests what is merged, and when, while somebody writes. */
+/**
+ * Tests which level the compaction picker chooses, and when, as flushes fill the levels. Also
+ * covers compaction debt and the size of flushed tables.
+ */
 final class FullnessTest {
 
-    /** So many runs make a level full, and it may wait until it has twice as many. */
+    /** The number of runs that make a level full. Its compaction may wait for twice as many. */
     private static final int RUNS_PER_LEVEL = 2;
 
     private static final int VALUE_BYTES = 100;
@@ -87,7 +90,7 @@ final class FullnessTest {
                 .isEqualTo(Version.BOTTOM);
     }
 
-    /** Rounds into the bottom would take ever longer, and the store ever more space. */
+    /** Without throttling, bottom-level compactions and disk usage would grow without bound. */
     @Test
     void debt_upperLevelsAreMuchLargerThanTheBottom_growsWithThem() throws IOException {
         int runsPerLevel = 6;
@@ -110,7 +113,7 @@ final class FullnessTest {
         assertThat(tree.version.level(1)).as("no more than usual").hasSize(2 * runsPerLevel);
     }
 
-    /** A bulk load is one run, and a store that is written to now and then has few others. */
+    /** A bulk load is one large run, and a rarely written store has few others. */
     @Test
     void pick_oneRunIsAsLargeAsManyAndTheBottom_goesThereAtOnce() throws IOException {
         bottomOf(200);
@@ -120,7 +123,7 @@ final class FullnessTest {
         assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
     }
 
-    /** A bulk load must not slow those who write. */
+    /** A bulk load must not throttle writers. */
     @Test
     void debt_oneRunThatIsMuchLargerThanTheBottom_isNone() throws IOException {
         bottomOf(20);
@@ -152,7 +155,7 @@ final class FullnessTest {
         assertThat(targetLevel()).isEqualTo(1);
     }
 
-    /** Tables that will be merged are small, so that their space comes back in parts. */
+    /** Tables that will be compacted are small, so that their space is reclaimed incrementally. */
     @Test
     void flush_onKeysOfOthers_makesSmallerTables() throws IOException {
         try (TreeFixture large = new TreeFixture(RUNS_PER_LEVEL, 2, 64 << 10)) {
@@ -178,7 +181,7 @@ final class FullnessTest {
         }
     }
 
-    /** Merges a part of level 0 into the bottom. */
+    /** Compacts part of level 0 into the bottom level. */
     private void beginRoundIntoTheBottom() throws IOException {
         bottomOf(200);
         flush(0, 200);
@@ -187,7 +190,7 @@ final class FullnessTest {
         assertThat(tree.version.runs()).anyMatch(run -> run.into() != 0);
     }
 
-    /** Returns the level that the next step merges into. */
+    /** Returns the output level of the next compaction step. */
     private int targetLevel() {
         return levelOf(pick());
     }
@@ -196,7 +199,7 @@ final class FullnessTest {
         return ((Plan.Merge) plan).target().level();
     }
 
-    /** Makes a store that is at rest. */
+    /** Builds a fully compacted tree: one bottom run with this many entries. */
     private void bottomOf(int entries) throws IOException {
         flush(0, entries);
         Backlog backlog = Backlog.of(tree.version);

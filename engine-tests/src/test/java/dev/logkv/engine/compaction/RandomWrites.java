@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Draws operations on few keys, so that they meet. */
+/** Generates random operations on a small set of keys, so that they often hit the same key. */
 final class RandomWrites {
 
     private static final int BUCKETS = 3;
@@ -23,7 +23,7 @@ final class RandomWrites {
         while (drawn.size() < keys) {
             byte[] key = new byte[random.nextInt(4) == 0 ? random.nextInt(3) : random.nextInt(12)];
             for (int i = 0; i < key.length; i++) {
-                // Few different bytes, and signed ones among them: many common beginnings.
+                // A small alphabet, including negative bytes, yields many shared prefixes.
                 key[i] = (byte) (random.nextInt(6) - 3);
             }
             drawn.add(new BucketKey(1 + random.nextInt(BUCKETS), key));
@@ -31,7 +31,7 @@ final class RandomWrites {
         places = new ArrayList<>(drawn);
     }
 
-    /** Returns all keys that there can be, in their order. */
+    /** Returns all possible keys, sorted. */
     List<BucketKey> places() {
         return places;
     }
@@ -40,7 +40,7 @@ final class RandomWrites {
         return places.get(random.nextInt(places.size()));
     }
 
-    /** Draws an operation that is no range deletion. */
+    /** Draws a put, an expiring put or a point deletion. */
     Written operation(long sequence, long nowMillis) {
         byte[] value = new byte[random.nextInt(valueBytesMax + 1)];
         random.nextBytes(value);
@@ -66,7 +66,7 @@ final class RandomWrites {
         return new RangeDeletion(first, last.compareTo(end) < 0 ? last : end, sequence);
     }
 
-    /** Draws a range deletion that reaches further than another one on both sides. */
+    /** Draws a range deletion that usually extends beyond {@code narrow} on both sides. */
     RangeDeletion widened(RangeDeletion narrow, long sequence) {
         int bucket = narrow.from().bucket();
         BucketKey from =

@@ -17,6 +17,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests which versions, tombstones, expired entries and range deletions a flush or compaction
+ * keeps, given the open snapshots.
+ */
 final class RetentionTest {
 
     private static final BucketKey A = new BucketKey(1, new byte[] {'a'});
@@ -160,7 +164,7 @@ final class RetentionTest {
                 case SHADOWED, COVERED, DELETED, EXPIRED -> {}
             }
         }
-        // Divided somewhere, as the tables of a run are.
+        // Split at a random key, like the tables of a run.
         BucketKey cut = writes.place();
         retention.rangeDeletions(null, cut).forEach(output::add);
         retention.rangeDeletions(cut, null).forEach(output::add);
@@ -172,7 +176,7 @@ final class RetentionTest {
             readers.add(snapshot);
         }
         for (long later = snapshots[snapshots.length - 1]; later <= operations; later++) {
-            readers.add(later); // may be taken yet
+            readers.add(later); // a possible future snapshot
         }
         for (long reader : readers) {
             for (BucketKey place : writes.places()) {

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Operations and range deletions in one part of a store, kept as simply as possible. */
+/**
+ * A naive reference model of the operations and range deletions in a memtable, a table or a whole
+ * store.
+ */
 final class Source {
 
     private final Map<BucketKey, List<Written>> operations = new TreeMap<>();
@@ -33,7 +36,7 @@ final class Source {
                 .toList();
     }
 
-    /** Returns the newest operation on a key that a snapshot sees, if nothing here hides it. */
+    /** Returns the newest operation on a key that a snapshot sees, ignoring range deletions. */
     private @Nullable Written newest(BucketKey place, long snapshot) {
         Written newest = null;
         for (Written version : operations.getOrDefault(place, List.of())) {
@@ -57,7 +60,7 @@ final class Source {
         return newest;
     }
 
-    /** Reads a key as a store does: in sources from the newest to the oldest. */
+    /** Reads a key like a store, searching the sources from newest to oldest. */
     static byte @Nullable [] read(
             List<Source> newestFirst, BucketKey place, long snapshot, long nowMillis) {
         long covering = 0;

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the steps of merges through the plans that follow one another. */
+/**
+ * Tests incremental compaction step by step: termination, trivial moves, step boundaries, and
+ * picking when disk space is low.
+ */
 final class StepTest {
 
     private static final int STEPS_MAX = 50;
@@ -32,7 +35,7 @@ final class StepTest {
         tree.close();
     }
 
-    /** Before the first key of the sources, the target may hold as much as a whole step writes. */
+    /** The target run may contain a full step's worth of data before the first input key. */
     @Test
     void merge_targetAsLargeAsAStepBeforeTheSources_comesToAnEnd() throws IOException {
         flush(put("a", 1), put("c", 1));
@@ -59,7 +62,7 @@ final class StepTest {
         assertThat(tree.allTables().map(TableMeta::number)).containsExactlyElementsOf(flushed);
     }
 
-    /** The oldest run alone needs no space, because it moves as it is. */
+    /** The oldest run alone needs no space, because its tables are moved without a rewrite. */
     @Test
     void pick_tooLittleSpaceForAStep_beginsWithWhatIsOlder() throws IOException {
         for (int round = 0; round < RUNS_PER_LEVEL; round++) {
@@ -74,8 +77,8 @@ final class StepTest {
     }
 
     /**
-     * A level is full, and there is no space to merge it. But there is space for the next step of
-     * the merge below it, which gives space back at its end.
+     * There is no space to compact a full level. There is enough for the next step of the running
+     * compaction below it, which reclaims space when it completes.
      */
     @Test
     void pick_tooLittleSpaceForAFullLevel_goesOnWithTheRoundUnderWay() throws IOException {
@@ -128,9 +131,9 @@ final class StepTest {
     }
 
     /**
-     * A step may end within a table of the target that it need not read, because a range deletion
-     * hides all of it. Here the step ends before {@code k09}, and the range deletion in that table
-     * ends at {@code k30}.
+     * A step may end inside a target table that it need not read, because a range deletion covers
+     * the whole table. Here the step ends before {@code k09}, and the range deletion stored in that
+     * table ends at {@code k30}.
      */
     @Test
     void merge_endsWithinATableThatIsHidden_removesIt() throws IOException {
@@ -153,7 +156,7 @@ final class StepTest {
         assertThat(entries()).as("20 of a, a19x, 8 of k, and 2 that are newer").isEqualTo(31);
     }
 
-    /** A new run arrives before each step. Some of them are merged with others on the way down. */
+    /** A new run is flushed before each step. Some new runs are compacted with older ones. */
     @Test
     void settle_whileRunsKeepComing_comesToAnEnd() throws IOException {
         for (int i = 0; i < 20; i++) {
@@ -232,7 +235,7 @@ final class StepTest {
         return settle(new long[] {sequence});
     }
 
-    /** Steps until there is nothing left to do; returns what was done. */
+    /** Runs compaction steps until there is nothing left to do; returns their plans. */
     private List<Plan> settle(long[] snapshots) throws IOException {
         List<Plan> done = new ArrayList<>();
         Plan plan = tree.step(input(Backlog.of(tree.version), snapshots), snapshots);

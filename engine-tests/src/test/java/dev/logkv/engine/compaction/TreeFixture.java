@@ -31,7 +31,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A tree of tables in a simulated directory, without a store around it. */
+/**
+ * Test fixture: an LSM tree in a simulated directory, without a store. The test runs each flush and
+ * compaction step explicitly.
+ */
 final class TreeFixture implements AutoCloseable {
 
     static final int TABLE_BYTES = 4 << 10;
@@ -80,7 +83,7 @@ final class TreeFixture implements AutoCloseable {
         compactor = tools.compactor();
     }
 
-    /** Writes a run of level 0. */
+    /** Flushes a source to a new level-0 run. */
     Outcome flush(Source source, long[] snapshots, long nowMillis) throws IOException {
         try (Arena memory = Arena.ofConfined()) {
             List<Written> written = source.inOrder();
@@ -112,7 +115,7 @@ final class TreeFixture implements AutoCloseable {
         }
     }
 
-    /** Does the next step; returns what it was. */
+    /** Picks, runs and installs the next compaction step; returns its plan. */
     Plan step(PickerInput input, long[] snapshots) throws IOException {
         Plan plan = picker.pick(version, input);
         Outcome outcome = execute(plan, snapshots, input.nowMillis(), Progress.free());
@@ -140,7 +143,7 @@ final class TreeFixture implements AutoCloseable {
         allTables().forEach(this::assertCutTrue);
     }
 
-    /** Checks that a table has as many entries before its cut as the version says. */
+    /** Checks the version's count of entries before the table's cut key against the file. */
     private void assertCutTrue(TableMeta table) {
         BucketKey cutFrom = table.cutFrom();
         long before =
@@ -207,7 +210,7 @@ final class TreeFixture implements AutoCloseable {
                 && table.last().compareTo(deletion.from()) >= 0;
     }
 
-    /** Returns everything in the file of a table, including what was cut off. */
+    /** Returns everything in a table's file, including the entries before its cut key. */
     private Source contents(long number) {
         return contents.computeIfAbsent(
                 number,

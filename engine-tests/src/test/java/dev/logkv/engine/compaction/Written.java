@@ -8,11 +8,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * An operation as a test thinks of it.
+ * An on-heap copy of a put or delete with its sequence number, for the compaction tests.
  *
  * @param expiryMillis for {@link OperationKind#PUT_EXPIRING}, else {@link Operation#NEVER}
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by its parts only
+@SuppressWarnings("ArrayRecordComponent") // only compared field by field
 record Written(BucketKey place, long sequence, byte kind, byte[] value, long expiryMillis)
         implements Comparable<Written> {
 
@@ -30,7 +30,7 @@ record Written(BucketKey place, long sequence, byte kind, byte[] value, long exp
         return new Written(place, sequence, OperationKind.DELETE, NO_VALUE, Operation.NEVER);
     }
 
-    /** Takes down what a cursor shows. */
+    /** Copies the current operation of a cursor. */
     static Written of(Operation operation, long sequence) {
         byte[] value =
                 operation
@@ -45,7 +45,7 @@ record Written(BucketKey place, long sequence, byte kind, byte[] value, long exp
                 operation.expiryMillis());
     }
 
-    /** Lays the operation out in native memory, as it lies in a segment of the log. */
+    /** Encodes the operation into native memory, in the log's format. */
     Operation operation(Arena arena) {
         byte[] head = new byte[Operation.HEAD_BYTES_MAX + place.key().length];
         int end =
@@ -57,7 +57,7 @@ record Written(BucketKey place, long sequence, byte kind, byte[] value, long exp
         return new Operation().at(bytes, 0);
     }
 
-    /** Returns a tombstone in the place of this. */
+    /** Returns a tombstone with the same key and sequence number. */
     Written tombstone() {
         return delete(place, sequence);
     }
@@ -70,7 +70,7 @@ record Written(BucketKey place, long sequence, byte kind, byte[] value, long exp
         return OperationKind.isPut(kind) && expiryMillis > nowMillis;
     }
 
-    /** In internal order. */
+    /** Orders by key, then by descending sequence number. */
     @Override
     public int compareTo(Written other) {
         int places = place.compareTo(other.place);

@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry of the catalog: the length of the name, the name, and what is stored under it. */
+/**
+ * Fuzzes the decoding of bucket catalog entries. The input is a length byte, the bucket name and
+ * the stored value. An accepted entry must encode to the same bytes.
+ */
 public final class CatalogFuzz {
 
     public static final FuzzTarget TARGET =

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A log by itself, without a store around it, in a simulated directory. */
+/**
+ * Test fixture: a standalone write-ahead log in a simulated directory, recovered from a given
+ * {@link LogAnchor} (the start of the log, which a store reads from its manifest).
+ */
 public final class AnchoredLog implements LogSink, AutoCloseable {
 
     public static final UUID STORE_ID = new UUID(3, 4);
@@ -30,7 +33,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
 
     final RecoveredLog recovered;
 
-    /** The sequence numbers that recovery has read. */
+    /** The sequence numbers that recovery replayed. */
     final List<Long> sequences = new ArrayList<>();
 
     private final Directory directory;
@@ -77,7 +80,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
         }
     }
 
-    /** Appends some records of one operation each. */
+    /** Appends {@code count} records of one put each. */
     public void append(int count) {
         for (int i = 0; i < count; i++) {
             log.startOperation(
@@ -86,7 +89,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
         }
     }
 
-    /** Continues in the next segment, and returns the anchor of a log that begins with it. */
+    /** Rolls to the next segment and returns the anchor of a log that starts there. */
     LogAnchor roll() throws IOException {
         BlankSegment blank = factory.create(log.active().header().number() + 1, CAPACITY, 0, false);
         segments.add(log.roll(blank, log.next(), MILLIS));
@@ -97,23 +100,23 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
         log.force();
     }
 
-    /** Makes a sealed segment durable, as a flush does that leaves values in it. */
+    /** Syncs a sealed segment, like a flush that leaves values in it. */
     void forceSealed(Segment segment) throws IOException {
         log.forceSealed(segment);
     }
 
-    /** Makes a segment ready that is not used yet. */
+    /** Preallocates the next segment without using it. */
     void prepare() throws IOException {
         factory.create(log.active().header().number() + 1, CAPACITY, 0, false).close();
     }
 
-    /** Lets go of a segment, as a flush does when its operations are in tables. */
+    /** Deletes a segment, as after a flush of its operations to tables. */
     void drop(Segment segment) throws IOException {
         segment.closeFile();
         directory.delete(segment.name());
     }
 
-    /** Lets go of a segment that nobody reads any more. */
+    /** Releases a segment that has no more readers, for recycling or deletion. */
     void recycle(Segment segment) throws IOException {
         segment.closeFile();
         segment.close();
@@ -171,7 +174,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
         }
     }
 
-    /** Returns the same files, all durable, on a device of which every crash can be looked at. */
+    /** Returns a durable copy of the files on a file system that produces crash images. */
     static SimulatedFileSystem crashableCopy(SimulatedFileSystem source, int imagesMax)
             throws IOException {
         SimulatedFileSystem copy = SimulatedFileSystem.crashable(CrashOptions.of(1, imagesMax));

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reads a segment as recovery does, which may not be in memory: a thread in a page fault would hold
- * up all others, so each part is loaded by a call.
+ * Tests that a recovery scan prefetches each part of a segment before it reads that part. The
+ * segment may not be in the page cache, and a thread in a page fault would stall all other threads.
  */
 class ColdSegmentTest {
 
-    /** The second one, in which there are more bytes than are loaded at a time. */
+    /** The second segment, which contains more bytes than one prefetch loads. */
     private static final int SEGMENT = 2;
 
     private static final int SEGMENT_BYTES = 1 << 20;
@@ -26,7 +26,7 @@ class ColdSegmentTest {
 
     @TempDir private Path temp;
 
-    /** The part that was loaded last. */
+    /** The byte range that was prefetched last. */
     private long loadedFrom;
 
     private long loadedTo;

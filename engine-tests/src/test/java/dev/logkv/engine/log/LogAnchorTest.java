@@ -24,14 +24,18 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A log that begins where the anchor says: what lies before it is in tables. */
+/**
+ * Tests log recovery from a {@link LogAnchor}, the start of the unflushed log. Earlier segments are
+ * not replayed. A lost header of the first segment is rewritten, unless a later record proves that
+ * it was durable.
+ */
 class LogAnchorTest {
 
     private static final byte[] NO_HEADER = new byte[SegmentHeader.BYTES];
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, 3));
 
-    /** The anchors of the segments 1 to 3, which hold 5, 6 and 7 operations. */
+    /** Writes segments 1 to 3 with 5, 6 and 7 operations; returns their anchors by number. */
     private LogAnchor[] writeThreeSegments(boolean forced) throws IOException {
         LogAnchor[] anchors = new LogAnchor[4];
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
@@ -96,7 +100,7 @@ class LogAnchorTest {
             assertThat(log.sequences).isEmpty();
             assertThat(log.nextSequence()).isEqualTo(6);
             assertThat(LogAnchor.at(log.segment(0).header())).isEqualTo(anchor);
-            // Nobody has ever seen anything there.
+            // The segment was blank, so no truncation is reported.
             assertThat(log.recovered.cut()).isNull();
             log.append(2);
             log.roll();
@@ -253,7 +257,7 @@ class LogAnchorTest {
         assertRefused(STORE_ID, anchors[3], 3);
     }
 
-    /** Stops a restart at every call, and that of the next recovery in turn. */
+    /** Crashes at every call while recovery rewrites the segment, and in the next recovery too. */
     @Test
     void recover_crashesWhileTheSegmentIsStartedAgain_endAtTheAnchor() throws IOException {
         LogAnchor[] anchors = writeThreeSegments(false);

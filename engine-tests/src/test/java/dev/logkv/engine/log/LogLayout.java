@@ -8,23 +8,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Where the parts of an undamaged log lie, and what each knows of its durability. */
+/**
+ * Lists the headers and records of an intact log, with their locations and the durable position
+ * that each one recorded.
+ */
 public final class LogLayout {
 
     /**
-     * A segment's header or one record.
+     * A segment header or one record.
      *
-     * @param file the segment's name
-     * @param from its first byte in the file
-     * @param to the byte after its last
-     * @param position of its first byte in the log
-     * @param durable up to where the log was durable when it was appended, as it says
-     * @param sequence of the last operation before it
+     * @param file the segment's file name
+     * @param from file offset of the first byte
+     * @param to file offset after the last byte
+     * @param position log position of the first byte
+     * @param durable the durable log position recorded at append time, or 0 if there is none
+     * @param sequence sequence number of the last operation before this part
      */
     public record Part(
             String file, long from, long to, long position, long durable, long sequence) {
 
-        /** Returns whether some bytes of a file are in it. */
+        /** Returns whether this part overlaps a byte range of the named file. */
         public boolean overlaps(String name, long first, long end) {
             return file.equals(name) && first < to && end > from;
         }
@@ -46,7 +49,7 @@ public final class LogLayout {
         return parts;
     }
 
-    /** Returns whether a file is a segment that was made of an older one and not used yet. */
+    /** Returns whether a file is a recycled segment that is still unused. */
     public static boolean isRecycled(byte[] file) {
         return file.length >= SegmentHeader.BYTES
                 && SegmentHeader.isRecycled(MemorySegment.ofArray(file));

@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A writer, and somebody who stores to the pages in front of him. */
+/**
+ * Tests that prefaulting, which zeroes the mapped pages ahead of the log writer, never overwrites
+ * the writer's bytes.
+ */
 class PrefaultGuardTest {
 
     private static final int BYTES = 16 << 20;

@@ -19,8 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The operations of one record whose checksum is right: either the record is refused, or they are
- * what a writer writes, byte for byte.
+ * Fuzzes the operations inside one log record with a valid checksum. The record is either rejected,
+ * or its operations encode to the same bytes.
  */
 public final class RecordFuzz {
 
@@ -65,7 +65,7 @@ public final class RecordFuzz {
         }
     }
 
-    /** Returns what a writer makes of the operations of a record. */
+    /** Encodes the operations of a record again. */
     private static byte[] written(MemorySegment bytes, RecordScanner record) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Operation operation = new Operation();

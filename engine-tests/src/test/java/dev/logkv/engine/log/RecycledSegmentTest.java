@@ -22,7 +22,10 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Files that were segments before: what they still hold is never taken for the log. */
+/**
+ * Tests the recycling of log segment files. Recovery must never mistake their stale bytes for
+ * records.
+ */
 class RecycledSegmentTest {
 
     private static final Path STORE = Path.of("/store");
@@ -31,8 +34,8 @@ class RecycledSegmentTest {
     private final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, 3));
 
     /**
-     * Fills two segments, has the first one recycled, and returns where the log begins then; the
-     * third segment is the active one.
+     * Writes two segments, recycles the first as the active third segment, and appends {@code
+     * records} records. Returns the new start of the log.
      */
     private LogAnchor writeIntoRecycled(int records) throws IOException {
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
@@ -97,7 +100,7 @@ class RecycledSegmentTest {
         }
     }
 
-    /** What is left of a record in one page can be completed by what is written to the other. */
+    /** A stale record fragment in one page could be completed by a later write to another page. */
     @Test
     void recover_partOfARecordBehindTheEnd_isCleared() throws IOException {
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
@@ -132,7 +135,7 @@ class RecycledSegmentTest {
     void recover_durableRecordsWithAnOldFirstPage_isRefused() throws IOException {
         LogAnchor anchor = writeIntoRecycled(3);
         try (AnchoredLog log = AnchoredLog.open(fs, anchor)) {
-            log.append(3); // they know that what recovery has found is durable
+            log.append(3); // witnesses that the recovered records are durable
         }
         byte[] recycled = new byte[SegmentHeader.BYTES + RecordFormat.HEADER_BYTES];
         SegmentHeader.writeRecycled(MemorySegment.ofArray(recycled), 3);
@@ -183,7 +186,7 @@ class RecycledSegmentTest {
             log.roll();
             log.recycle(log.segment(0));
             plain.faults().failOnce(Set.of(FileOperation.DELETE), ".*", 1, Faults.Kind.IO_ERROR);
-            assertThatIOException() // one is kept, so this one is deleted
+            assertThatIOException() // one spare is kept, so this one is deleted
                     .isThrownBy(() -> log.recycle(log.segment(1)));
 
             log.recycle(log.segment(1));
@@ -214,7 +217,7 @@ class RecycledSegmentTest {
         }
     }
 
-    /** To look for the segment that each of them belongs to would take hours after a long life. */
+    /** In a long-lived store, searching for the segment of each candidate would take hours. */
     @Test
     void isFollowed_arraysOfSmallNumbersBehindTheEnd_areNoRecords() throws IOException {
         SegmentHeader header =
@@ -235,7 +238,7 @@ class RecycledSegmentTest {
     }
 
     private static long recordBytes() {
-        // kind, bucket, length of the key, length of the value; key; value
+        // kind, bucket, key length and value length; key; value
         return RecordFormat.HEADER_BYTES + 4 + 1 + 100;
     }
 

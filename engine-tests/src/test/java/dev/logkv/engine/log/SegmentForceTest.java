@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The device says once that it has lost something, to whoever asks first. */
+/**
+ * Tests fsync of log segments. The operating system reports a write-back error only to the first
+ * caller, so every later sync of that segment must fail too.
+ */
 class SegmentForceTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
@@ -33,7 +36,7 @@ class SegmentForceTest {
         }
     }
 
-    /** The syncer may be about to force the active segment when that is sealed and flushed. */
+    /** The syncer may be about to sync the active segment just as it is sealed and flushed. */
     @Test
     void force_afterAllWasForcedAndTheFileClosed_hasNothingToDo() throws IOException {
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {

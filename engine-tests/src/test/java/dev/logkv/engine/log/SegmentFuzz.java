@@ -31,22 +31,22 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A log of one segment, or of two where the input is longer: dumped, inspected, salvaged and
- * recovered. What an inspection finds is recovered, and found again.
+ * Fuzzes dump, inspection, salvage and recovery of a log of one segment, or two if the input is
+ * long enough. Recovery must find the same operations as inspection, and so must a second recovery.
  */
 public final class SegmentFuzz {
 
-    /** Bytes of the first segment. */
+    /** Maximum length of the first segment. */
     private static final int FIRST_BYTES = 4096;
 
-    /** Of how many inputs one is recovered, which takes longest. */
+    /** Recovery is the slowest check, so it runs on only one in this many inputs. */
     private static final int RECOVERED = 8;
 
     private static final int COST = 4;
 
     private static final String GOLDEN = "/golden/log-segment-v1.log";
 
-    /** Of the golden file. */
+    /** The store id in the golden file. */
     private static final UUID STORE_ID = new UUID(0xbeeb8da1658eec67L, 0xf893a2eefb32555eL);
 
     private static final long MILLIS = 1_700_000_000_000L;
@@ -111,7 +111,7 @@ public final class SegmentFuzz {
         }
     }
 
-    /** Returns the segments as if they were mapped; nobody uses their files. */
+    /** Returns segment images backed by in-memory copies; their file handles are never used. */
     private static List<SegmentImage> images(byte[] first, byte[] rest, Arena arena)
             throws IOException {
         try (FuzzFiles files = FuzzFiles.of(SegmentFiles.name(1), first);
@@ -129,7 +129,7 @@ public final class SegmentFuzz {
         return arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes);
     }
 
-    /** Returns the operations that a recovery finds, when they were found twice. */
+    /** Recovers twice, checks that the results agree, and returns the operations. */
     private static List<String> recover(byte[] first, byte[] rest) throws IOException {
         try (FuzzFiles files = files(first, rest)) {
             List<String> once = recover(files.directory());
@@ -158,7 +158,7 @@ public final class SegmentFuzz {
         return found.operations;
     }
 
-    /** A segment with operations of all kinds, and two that continue each other. */
+    /** Returns a segment with every kind of operation, and a log of two consecutive segments. */
     private static List<byte[]> seeds() {
         try (InputStream golden = requireNonNull(SegmentFuzz.class.getResourceAsStream(GOLDEN));
                 SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
@@ -177,7 +177,7 @@ public final class SegmentFuzz {
         }
     }
 
-    /** Reads every byte of every operation. */
+    /** A log sink that reads every byte of every operation. */
     public static final class Everything implements LogSink {
 
         public final List<String> operations = new ArrayList<>();

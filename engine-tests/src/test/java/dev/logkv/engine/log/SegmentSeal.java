@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Gives a segment the checksums that its bytes need, whatever they are, so that a fuzzer gets past
- * them: to what a parser believes of bytes whose checksum is right.
+ * Recomputes the checksums of arbitrary segment bytes, so that fuzzed input reaches the parsing
+ * code behind the checksum checks.
  */
 public final class SegmentSeal {
 
@@ -20,7 +20,7 @@ public final class SegmentSeal {
 
     private SegmentSeal() {}
 
-    /** Returns a copy with the checksums of the header and of all records, and its true length. */
+    /** Returns a copy with valid header and record checksums and a correct length field. */
     public static byte[] sealed(byte[] segment) {
         byte[] sealed = segment.clone();
         if (sealed.length >= SegmentHeader.BYTES) {
@@ -55,7 +55,7 @@ public final class SegmentSeal {
         }
     }
 
-    /** Makes a sealed segment the successor of another. */
+    /** Returns a sealed copy of {@code segment} whose header makes it follow {@code previous}. */
     public static byte[] linked(byte[] segment, byte[] previous) {
         byte[] linked = segment.clone();
         if (linked.length < SegmentHeader.BYTES) {
@@ -71,7 +71,7 @@ public final class SegmentSeal {
             SegmentHeader header = SegmentHeader.read(before, "previous", 1);
             RecordScanner scanner = new RecordScanner(before, header, before.byteSize());
             while (scanner.next()) {
-                // to its end
+                // skip to the end
             }
             new SegmentHeader(
                             header.storeId(),

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import org.junit.jupiter.api.Test;
 
-/** A writer was broken off when his record was in the file, or a part of it, and he did not say. */
+/**
+ * Tests {@code Segment.settle} after an append was aborted before it published the new end. A
+ * complete record is kept, and a partial one is erased.
+ */
 class SegmentSettleTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
@@ -39,11 +42,11 @@ class SegmentSettleTest {
         }
     }
 
-    /** Returns the segment as one sees it who knows only of its beginning. */
+    /** Returns a view of the segment that knows only the records before {@code end}. */
     private static Segment unaware(Segment segment, StoreFile file, long end) throws IOException {
         RecordScanner scanner = new RecordScanner(segment.bytes(), segment.header(), end);
         while (scanner.next()) {
-            // to the end
+            // skip to the end
         }
         return Segment.resume(segment.header(), file, segment.bytes(), segment.arena(), scanner);
     }

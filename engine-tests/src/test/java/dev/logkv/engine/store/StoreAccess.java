@@ -10,7 +10,10 @@ import dev.logkv.testkit.QueuedWrite;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Lets tests do what only several threads could do through the public interface. */
+/**
+ * Gives tests access to store internals. For example, one thread can queue several writes for group
+ * commit, which takes several threads through the public API.
+ */
 public final class StoreAccess {
 
     private StoreAccess() {}
@@ -23,7 +26,9 @@ public final class StoreAccess {
         return new Queued(store.parts().groupCommit().submit(batch.finish()));
     }
 
-    /** Queues the commit of a transaction, which is to be closed when it has its answer. */
+    /**
+     * Queues a transaction's commit. The caller closes the transaction when the commit completes.
+     */
     public static QueuedWrite submit(LogKV db, Transaction transaction) {
         return new Queued(
                 ((Store) db)
@@ -32,7 +37,7 @@ public final class StoreAccess {
                         .submit(((StoreTransaction) transaction).finish()));
     }
 
-    /** Returns a hold on the log from where it begins now on, which is not made yet. */
+    /** Returns a hold at the current start of the log, without writing its file. */
     public static Hold holdOnLog(LogKV db, String name) {
         StoreParts parts = ((Store) db).parts();
         return Hold.create(

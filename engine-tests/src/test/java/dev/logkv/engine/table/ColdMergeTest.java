@@ -17,13 +17,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Merges of tables that memory had room for, and that somebody else has taken from it. */
+/**
+ * Tests compaction reads of a table that fit into memory but was evicted from the page cache. The
+ * cursor must prefetch all that it reads, and verify the checksums of evicted data.
+ */
 class ColdMergeTest {
 
     private final TableFixture tables = new TableFixture();
     private final List<Entry> entries = SmallTable.entries();
 
-    /** The bytes that were loaded. */
+    /** The file offsets that were prefetched. */
     private final BitSet loaded = new BitSet();
 
     private boolean isCold;
@@ -75,7 +78,7 @@ class ColdMergeTest {
         }
     }
 
-    /** Returns where there are blocks and the index: some places in each. */
+    /** Returns sample offsets in every data block and in the index. */
     private static List<Long> places(Table table) {
         List<Long> places = new ArrayList<>();
         BlockIndex index = table.contents().index();

@@ -9,11 +9,11 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * An entry as a test thinks of it.
+ * An on-heap copy of a table entry, for the table tests.
  *
  * @param expiryMillis for {@link OperationKind#PUT_EXPIRING}, else {@link Operation#NEVER}
  */
-@SuppressWarnings("ArrayRecordComponent") // equals and hashCode look into the array
+@SuppressWarnings("ArrayRecordComponent") // equals compares the array's contents
 record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expiryMillis)
         implements Comparable<Entry> {
 
@@ -42,7 +42,7 @@ record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expir
                 Operation.NEVER);
     }
 
-    /** Takes down what a cursor or a read shows. */
+    /** Copies the operation that a cursor or a lookup returned. */
     static Entry of(Operation operation, long sequence) {
         byte[] key = copy(operation.bytes(), operation.keyOffset(), operation.keyBytes());
         byte[] value = copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
@@ -58,7 +58,7 @@ record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expir
         return bytes.asSlice(from, length).toArray(ValueLayout.JAVA_BYTE);
     }
 
-    /** Lays the operation out in native memory, as it lies in a segment of the log. */
+    /** Encodes the operation into native memory, in the log's format. */
     Operation operation(Arena arena) {
         byte[] head = new byte[HEAD_BYTES_MAX + place.key().length];
         int end =
@@ -70,7 +70,7 @@ record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expir
         return new Operation().at(bytes, 0);
     }
 
-    /** In internal order. */
+    /** Orders by key, then by descending sequence number. */
     @Override
     public int compareTo(Entry other) {
         int places = place.compareTo(other.place);

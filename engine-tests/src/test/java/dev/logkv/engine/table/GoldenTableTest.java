@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of a table, as version 1 wrote them first. The golden file never changes after a
- * release: a test that fails here found a change of the format.
+ * Compares table format version 1 with its golden file. The golden file never changes after a
+ * release, so a failure here means that the format has changed.
  */
 @Tag("text")
 class GoldenTableTest {
@@ -91,7 +91,7 @@ class GoldenTableTest {
         }
     }
 
-    /** Lines of 16 bytes, so that a difference can be read. */
+    /** Formats bytes as hex lines of 16 bytes, for readable diffs. */
     private static List<String> hex(byte[] bytes) {
         List<String> lines = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += 16) {

@@ -9,14 +9,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** What a small table holds that has some of everything. */
+/** The contents of a small sample table with every kind of entry and with range deletions. */
 final class SmallTable {
 
     static final long NUMBER = 7;
 
     private SmallTable() {}
 
-    /** Three buckets, versions across the end of a block, tombstones, expiry, the empty key. */
+    /** Covers three buckets, versions that span blocks, tombstones, expiry and the empty key. */
     static List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         entries.add(Entry.put(0, bytes("trades"), 2, new byte[] {2, 0, 0, 0}));

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables with a byte that changed, or of another length: an error, never a wrong answer. */
+/**
+ * Tests tables with a corrupt byte or a wrong length. Each read must return the correct result or
+ * throw.
+ */
 class TableDamageTest {
 
     private static final byte[] FLIPS = {(byte) 0xff, 1};
@@ -86,7 +89,7 @@ class TableDamageTest {
         }
     }
 
-    /** Asks a table everything; returns how often it said that it is damaged. */
+    /** Runs every kind of read on a table; returns how many reported corruption. */
     private int checkAnswers(MemorySegment file, long damagedAt) {
         Optional<Table> table = ask(damagedAt, () -> open(file));
         if (table.isEmpty()) {
@@ -146,7 +149,9 @@ class TableDamageTest {
         return answer.isPresent() ? 0 : 1;
     }
 
-    /** Returns an answer, or nothing if damage was reported, where it is. */
+    /**
+     * Returns a read's result, or empty if it reported corruption at or before the corrupt byte.
+     */
     private static <T> Optional<T> ask(long damagedAt, Supplier<T> question) {
         try {
             return Optional.of(question.get());
@@ -160,7 +165,9 @@ class TableDamageTest {
         }
     }
 
-    /** As long as all fits into memory, what this process has written is not verified. */
+    /**
+     * Tables that this process wrote skip checksum verification only while all data fits in memory.
+     */
     @Test
     void bytes_changedAfterTheyWereTrusted_areAnErrorWhereMemoryIsScarce() throws IOException {
         tableFile(null);
@@ -201,7 +208,7 @@ class TableDamageTest {
         assertThat(errorsOfIndex).isPositive();
     }
 
-    /** Opens the table of which this process has written all parts, and has all of it read. */
+    /** Opens the table as one that this process wrote, and scans all of it. */
     private Table trusted(Residency residency) throws IOException {
         Table fresh =
                 Table.openFresh(

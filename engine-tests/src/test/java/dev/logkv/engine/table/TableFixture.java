@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Tables of a test, in a simulated directory. */
+/** Test fixture that writes, opens and queries tables in a simulated directory. */
 final class TableFixture implements AutoCloseable {
 
     static final UUID STORE_ID = new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L);
@@ -56,12 +56,12 @@ final class TableFixture implements AutoCloseable {
         return Table.open(directory, number, STORE_ID, arena, null);
     }
 
-    /** Opens a table of a store that does not fit into memory. */
+    /** Opens a table as if the store did not fit into memory. */
     Table openScarce(long number) throws IOException {
         return Table.open(directory, number, STORE_ID, arena, scarce());
     }
 
-    /** Returns what says that nothing fits into memory. */
+    /** Returns a {@link Residency} that reports that nothing fits into memory. */
     Residency scarce() {
         fs.memory(0);
         Residency residency = new Residency(directory, 0);
@@ -69,7 +69,7 @@ final class TableFixture implements AutoCloseable {
         return residency;
     }
 
-    /** Opens a file of these bytes as a table, in memory that is thrown away with its arena. */
+    /** Opens these bytes as a table, from a copy in {@code arena}. */
     static Table open(byte[] file, long number, Arena arena) {
         MemorySegment bytes = arena.allocate(Math.max(1, file.length)).asSlice(0, file.length);
         MemorySegment.copy(file, 0, bytes, ValueLayout.JAVA_BYTE, 0, file.length);

@@ -22,14 +22,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table: opened, walked both ways, asked for keys, verified, dumped and salvaged. One that is
- * found sound has all its entries, found again by each way that leads to them.
+ * Fuzzes table reading: open, scans in both directions, lookups, verify, dump and salvage. If a
+ * table passes verification, both scans and point lookups must find all of its entries.
  */
 public final class TableFuzz {
 
     private static final int BLOCK_BYTES = 256;
 
-    /** More than any input has; a cursor that shows more does not come to an end. */
+    /** More entries than any input has; a cursor that exceeds this is in an endless loop. */
     private static final int ENTRIES_MAX = 1 << 16;
 
     private static final List<BucketKey> PLACES =
@@ -73,7 +73,7 @@ public final class TableFuzz {
         }
     }
 
-    /** Returns the table, or nothing if it needs a compressor that is not there. */
+    /** Returns the table, or an empty list if its compressor is not installed. */
     private static List<Table> open(byte[] input, Arena arena) {
         try {
             return List.of(TableFixture.open(input, SmallTable.NUMBER, arena));
@@ -116,7 +116,7 @@ public final class TableFuzz {
         return entries;
     }
 
-    /** Copies as the engine does: memory first, and then what is to be in it. */
+    /** Copies an entry like the engine, which allocates by the stored lengths before it reads. */
     private static Entry copy(Operation operation, long sequence) {
         BucketKey.of(operation);
         MemorySegment.copy(

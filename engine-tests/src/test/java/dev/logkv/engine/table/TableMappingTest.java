@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables of many pages, on a real disk: mapped files that change underneath. */
+/**
+ * Tests memory-mapped tables on a real disk whose file is truncated or corrupted, also while the
+ * table is open.
+ */
 class TableMappingTest {
 
     private static final int KEYS = 2_000;

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables of random entries, written with random settings, against a sorted set. */
+/**
+ * Model test of tables with random entries and settings. Lookups, scans and seeks must match a
+ * sorted set.
+ */
 class TableModelTest {
 
     private static final int BUCKETS = 4;
@@ -120,7 +123,7 @@ class TableModelTest {
                 .isEqualTo(newest(place, sequenceMax));
     }
 
-    /** Mostly keys that are there: while those are more, the index is searched. */
+    /** Looks up mostly existing keys, so that {@code findLast} uses the index, not the locator. */
     private void findsLast(Table table, SplittableRandom random, RandomKeys keys) {
         List<Entry> entries = List.copyOf(model);
         boolean present = !entries.isEmpty() && random.nextInt(3) > 0;

@@ -5,7 +5,10 @@ import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.StoredChecksum;
 import java.lang.foreign.MemorySegment;
 
-/** Gives a table the checksums that its bytes need, whatever they are. */
+/**
+ * Recomputes the checksums of arbitrary table bytes, so that fuzzed input passes the checksum
+ * checks.
+ */
 public final class TableSeal {
 
     private final MemorySegment bytes;
@@ -18,7 +21,7 @@ public final class TableSeal {
         footer = bytes.asSlice(base);
     }
 
-    /** Returns a copy with the checksums of all parts that can be found, and its true length. */
+    /** Returns a copy with a correct length field and valid checksums on all locatable sections. */
     public static byte[] sealed(byte[] table) {
         byte[] sealed = table.clone();
         if (sealed.length >= TableHeader.BYTES + TableFooter.BYTES) {

@@ -24,6 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests writing tables: key order, cleanup after failures, buffer boundaries, and very large
+ * entries.
+ */
 class TableWriterTest {
 
     private static final TableSettings SETTINGS =
@@ -104,7 +108,7 @@ class TableWriterTest {
         tables.open(1).verify();
     }
 
-    /** Each part of a table's end meets the place where the writer needs a longer buffer. */
+    /** Varies the size so that each trailing section hits the end of the writer's buffer. */
     @Test
     void finish_endsAboutWhereTheBufferDoes_isWhole() throws IOException {
         int number = 1;
@@ -124,7 +128,9 @@ class TableWriterTest {
         return new BucketKey(1, key(number));
     }
 
-    /** Their section is longer than the writer's buffer, and begins anywhere in it. */
+    /**
+     * The range deletion section exceeds the writer's buffer and starts at varying offsets in it.
+     */
     @Test
     void finish_manyRangeDeletions_areAllThere() throws IOException {
         for (int count : new int[] {30_000, 60_000}) {

@@ -3,8 +3,7 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 
 /**
- * Compresses zeros, for tests: a zero and how many there are, other bytes as they are. Found as a
- * service.
+ * A test compressor, loaded as a service, that run-length encodes zero bytes and copies all others.
  */
 public final class ZeroRuns implements BlockCompressor {
 

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Notes which worker is stopped when; otherwise the scheduler behind it. */
+/** A scheduler wrapper that records the order in which workers are stopped. */
 record RecordingScheduler(Scheduler delegate, List<String> stops) implements Scheduler {
 
     @Override

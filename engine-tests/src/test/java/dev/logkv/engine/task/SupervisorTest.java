@@ -17,7 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The supervisor in virtual time. */
+/**
+ * Tests the supervisor of background tasks in virtual time: scheduling, retries with backoff,
+ * escalation, metrics and shutdown.
+ */
 final class SupervisorTest {
 
     private static final RetryPolicy POLICY = new RetryPolicy(10, 50, 6);

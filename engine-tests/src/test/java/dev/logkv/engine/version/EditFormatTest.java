@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Edits as bytes. */
+/** Tests the binary encoding of version edits: round trips and malformed input. */
 class EditFormatTest {
 
     @Test

@@ -7,7 +7,10 @@ import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.util.Arrays;
 import java.util.List;
 
-/** The changes of an edit: what is read is what is written, byte for byte, and applies or not. */
+/**
+ * Fuzzes version edit decoding. An accepted edit must encode to the same bytes, and must either
+ * apply to an empty version or be rejected as invalid.
+ */
 public final class EditFuzz {
 
     public static final FuzzTarget TARGET =

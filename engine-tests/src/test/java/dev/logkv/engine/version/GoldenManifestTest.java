@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of a manifest, as each version wrote them first. The golden files never change after a
- * release: a test that fails here found a change of the format.
+ * Compares each manifest format version with its golden file. Golden files never change after a
+ * release, so a failure here means that the format has changed.
  */
 @Tag("text")
 class GoldenManifestTest {
@@ -29,7 +29,7 @@ class GoldenManifestTest {
     private static final String NAME = "000000000002.manifest";
     private static final String GOLDEN = "/golden/manifest-v1.bin";
 
-    /** Of a copy, which is a branch of its own. */
+    /** The manifest of a copied store, which has its own branch id. */
     private static final String GOLDEN_OF_COPY = "/golden/manifest-v2.bin";
 
     private static final UUID BRANCH = new UUID(0x1122334455667788L, 0x99aabbccddeeff00L);
@@ -107,7 +107,7 @@ class GoldenManifestTest {
                 .isInstanceOf(LogKVException.Corruption.class);
     }
 
-    /** Every kind of change, and a version with all that it can have. */
+    /** Writes edits of every kind, and a version that uses every field. */
     private Version writeHistory() throws IOException {
         try (Manifest manifest = ManifestHome.create(fs)) {
             manifest.install(
@@ -163,7 +163,7 @@ class GoldenManifestTest {
         return new Edit(List.of(changes));
     }
 
-    /** Lines of 16 bytes, so that a difference can be read. */
+    /** Formats bytes as hex lines of 16 bytes, for readable diffs. */
     private static List<String> hex(byte[] bytes) {
         List<String> lines = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += 16) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Crashes a manifest at every boundary. What is found is the version before or after the edit that
- * was under way, never another one, and the manifest goes on from there; a crash while it does so
- * is no different.
+ * Crashes at every I/O boundary of manifest updates. Recovery must find the version before or after
+ * the edit in flight, and the manifest must accept further edits. The same holds for crashes during
+ * that recovery.
  */
 class ManifestCrashTest {
 
@@ -31,7 +31,7 @@ class ManifestCrashTest {
     private static final int NESTED_ONE_IN = 3;
     private static final int DEPTH_MAX = 2;
 
-    /** The least that the crashes have to come to, so that none is lost unnoticed. */
+    /** Lower bound on the crash images checked, so that lost coverage fails the test. */
     private static final int IMAGES_MIN = Effort.of(2_000, 5_000);
 
     private final Set<Long> seen = new HashSet<>();
@@ -54,14 +54,14 @@ class ManifestCrashTest {
         assertThat(nested).isGreaterThan(IMAGES_MIN / 5);
     }
 
-    /** One history on one file system, whose crashes are histories in their turn. */
+    /** One sequence of edits on one file system. Some of its crash images start nested runs. */
     private final class Run {
 
         private final SimulatedFileSystem fs;
         private final String path;
         private final int depth;
 
-        /** What a crash at present may leave; null for no manifest. */
+        /** The versions that a crash may leave right now; null means no manifest. */
         private List<@Nullable Version> allowed;
 
         Run(SimulatedFileSystem fs, String path, int depth, List<@Nullable Version> allowed) {
@@ -71,7 +71,7 @@ class ManifestCrashTest {
             this.allowed = allowed;
         }
 
-        /** Recovers or creates, rolls, and installs some edits. */
+        /** Recovers or creates the manifest, rolls it, and installs {@code count} edits. */
         void run(long seed, int count) throws IOException {
             fs.onBoundary(this::atBoundary);
             RandomEdits edits = new RandomEdits(seed);
@@ -158,7 +158,7 @@ class ManifestCrashTest {
         private void crashAgain(CrashImage image, String name) throws IOException {
             CrashOptions options = new CrashOptions(1, NESTED_IMAGES_MAX, ForceReach.WRITTEN, seen);
             try (SimulatedFileSystem left = image.openCrashable(options)) {
-                // What only the process's death has left may still go with the power.
+                // Data that survived a process crash can still be lost in a power failure.
                 List<@Nullable Version> found =
                         image.isProcessDeath()
                                 ? allowed

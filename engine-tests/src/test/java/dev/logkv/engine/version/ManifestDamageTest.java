@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damages every place of a small manifest. Damage is refused, with the file's name; only the last
- * record may be taken for one that was never finished.
+ * Corrupts every byte of a small manifest. Recovery must report corruption with the file name; only
+ * a corrupt last record may be treated as a torn write.
  */
 class ManifestDamageTest {
 
@@ -178,7 +178,7 @@ class ManifestDamageTest {
         refused(withRecord(9), "expected a record of kind 2, found 9");
     }
 
-    /** Appends a record that is whole by its checksum. */
+    /** Returns the manifest plus a record with this payload and a valid checksum. */
     private byte[] withRecord(int... payload) {
         byte[] record = new byte[ManifestRecord.KIND + payload.length];
         MemorySegment.ofArray(record).set(Layouts.U32, ManifestRecord.LENGTH, record.length);

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Fails every call that a manifest makes. An edit that failed may be found after a crash or not,
- * until the next one has succeeded: then it is gone, and nothing that succeeded ever is.
+ * Fails each file system call of the manifest in turn. A failed edit may or may not survive a crash
+ * until the next edit succeeds, which discards it. A successful edit is never lost.
  */
 class ManifestFaultTest {
 
@@ -70,7 +70,7 @@ class ManifestFaultTest {
         }
     }
 
-    /** Runs a history of edits, of which some fail; returns how many calls did. */
+    /** Installs edits while calls {@code from} to {@code to} fail; returns the number of faults. */
     private long run(FileOperation operation, int from, int to, Faults.Kind kind)
             throws IOException {
         CrashOptions options = new CrashOptions(1, 20, ForceReach.WRITTEN, seen);

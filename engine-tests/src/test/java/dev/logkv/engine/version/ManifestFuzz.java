@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * A manifest: dumped, salvaged, and recovered; the version that was recovered is written and read
- * again.
+ * Fuzzes manifest dump, salvage and recovery. A recovered version must survive being written and
+ * read again.
  */
 public final class ManifestFuzz {
 

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated directory with manifests, and their bytes. */
+/** Test helpers that create, recover, read and overwrite manifests in a simulated directory. */
 final class ManifestHome {
 
     static final UUID STORE_ID = new UUID(0x0123456789abcdefL, 0xfedcba9876543210L);
     static final long HASH_SEED = 0x1122334455667788L;
 
-    /** So small that a file is full after some edits; files have 4,096 bytes then. */
+    /** Room for only a few edits per manifest file, which is then 4,096 bytes long. */
     static final long ROOM_BYTES = 100;
 
     private static final Path STORE = Path.of("/store");
@@ -46,7 +46,7 @@ final class ManifestHome {
         return Manifest.recover(directory(fs), ROOM_BYTES);
     }
 
-    /** Returns the version that is found, or null if there is no manifest. */
+    /** Returns the recovered version, or null if there is no manifest. */
     static @Nullable Version recoveredVersion(SimulatedFileSystem fs) throws IOException {
         try (Manifest manifest = recover(fs)) {
             return manifest == null ? null : manifest.version();
@@ -68,7 +68,7 @@ final class ManifestHome {
         return Objects.requireNonNull(files(fs).get(name), name);
     }
 
-    /** Puts a file in the place of another. */
+    /** Durably creates or replaces a file. */
     static void replace(SimulatedFileSystem fs, String name, byte[] content) throws IOException {
         Directory directory = directory(fs);
         if (directory.list().contains(name)) {

@@ -5,14 +5,17 @@ import dev.logkv.engine.codec.EnvelopeFuzz;
 import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
 
-/** Gives a manifest the checksums that its bytes need, whatever they are. */
+/**
+ * Recomputes the checksums of arbitrary manifest bytes, so that fuzzed input passes the checksum
+ * checks.
+ */
 public final class ManifestSeal {
 
     private static final int CAPACITY = 48;
 
     private ManifestSeal() {}
 
-    /** Returns a copy with the checksums of the header and of all records, and its true length. */
+    /** Returns a copy with valid header and record checksums and a correct length field. */
     public static byte[] sealed(byte[] manifest) {
         byte[] sealed = manifest.clone();
         if (sealed.length >= ManifestHeader.BYTES) {

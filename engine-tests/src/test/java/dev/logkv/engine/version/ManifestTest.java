@@ -13,7 +13,10 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a manifest does while nothing fails. */
+/**
+ * Tests the manifest without faults: installing edits, recovery, rolling to a new file, and
+ * allocating file numbers.
+ */
 class ManifestTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
@@ -195,7 +198,7 @@ class ManifestTest {
         }
     }
 
-    /** A run at level 0 with one table. */
+    /** Returns the edit of a flush: a level-0 run with one table. */
     private static Edit flush(long id) {
         return new Edit(
                 List.of(

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Edits as flushes and merges make them, each fitting the version that it is asked for. */
+/**
+ * Generates random version edits like those of flushes and compactions. Each is valid for the
+ * version that is passed in.
+ */
 final class RandomEdits {
 
     private static final int KEYS = 1000;
@@ -57,7 +60,7 @@ final class RandomEdits {
         changes.add(new VersionChange.MoveLog(SampleTables.anchor(version.log().number())));
     }
 
-    /** The newest run of the first level that has one is going to be merged one level down. */
+    /** Starts a compaction of the first non-empty level into the next level. */
     private static void merge(Version version, List<VersionChange> changes) {
         int level = version.runs().getFirst().level();
         long target = version.nextNumber();

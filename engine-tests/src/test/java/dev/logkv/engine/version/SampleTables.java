@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** Tables and places for the tests of versions; there are no files behind them. */
+/** Sample table metadata and keys for the version tests. No table files exist. */
 final class SampleTables {
 
     private SampleTables() {}
@@ -26,7 +26,7 @@ final class SampleTables {
         return TableMeta.whole(number, properties(number, first, last, entries, List.of()));
     }
 
-    /** Returns a table of ten entries, of which two point into each of some segments. */
+    /** Returns a table of ten entries, with two value pointers into each given segment. */
     static TableMeta pointing(long number, String first, String last, long... segments) {
         return pointing(number, key(first), key(last), segments);
     }
@@ -37,12 +37,12 @@ final class SampleTables {
         return TableMeta.whole(number, properties(number, first, last, 10, references));
     }
 
-    /** Returns what so many entries point to, 1,000 bytes each. */
+    /** Returns a reference to {@code count} values of 1,000 bytes each. */
     static ValueReference reference(long segment, int count) {
         return new ValueReference(segment, count, count * 1000L);
     }
 
-    /** Returns a cut before which nothing points anywhere. */
+    /** Returns a table cut that removes no value pointers. */
     static VersionChange.CutTable cut(long run, long number, BucketKey from, long entries) {
         return new VersionChange.CutTable(run, number, from, entries, List.of());
     }
@@ -70,7 +70,7 @@ final class SampleTables {
                 references);
     }
 
-    /** Returns where the log begins after so many segments. */
+    /** Returns the start of the log after this many segments. */
     static LogAnchor anchor(long segments) {
         return segments == 0
                 ? LogAnchor.FIRST

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an edit has to lead to, said a second time and without any haste: every pair of things is
- * compared.
+ * A naive reference implementation of {@code Version.apply}, which checks the invariants by
+ * comparing all pairs of tables and of runs.
  */
 final class VersionModel {
 
@@ -42,7 +42,7 @@ final class VersionModel {
         version.segments().forEach(segment -> files.put(segment.id(), segment.fileBytes()));
     }
 
-    /** Returns what an edit leads to, or null if it does not fit. */
+    /** Returns the version after an edit, or null if the edit is invalid. */
     static @Nullable Version apply(Version version, Edit edit) {
         VersionModel model = new VersionModel(version);
         for (VersionChange change : edit.changes()) {
@@ -118,7 +118,7 @@ final class VersionModel {
                 && pointsTruly(left);
     }
 
-    /** Returns whether nothing is cut off that is not there, and no entry points twice. */
+    /** Returns whether the cut removes only existing pointers and leaves at most one per entry. */
     private static boolean pointsTruly(TableMeta table) {
         long count = 0;
         for (ValueReference cut : table.cutReferences()) {
@@ -138,7 +138,7 @@ final class VersionModel {
         return count <= table.entries();
     }
 
-    /** Returns the segments that anything points to, or null if that does not fit. */
+    /** Returns the value segments that tables point to, or null if a reference is invalid. */
     private @Nullable List<SegmentMeta> segments() {
         List<SegmentMeta> segments = new ArrayList<>();
         Set<Long> pointedTo = new TreeSet<>();

@@ -16,7 +16,10 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What edits lead to, and which do not fit. */
+/**
+ * Tests applying version edits: the resulting runs, tables and value segments, and the rejection of
+ * invalid edits.
+ */
 class VersionTest {
 
     private static final int RANDOM_EDITS = 60_000;
@@ -304,7 +307,9 @@ class VersionTest {
         }
     }
 
-    /** An edit over few runs, tables and keys, so that much fits and much does not. */
+    /**
+     * Returns an edit over few runs, tables and keys, so that valid and invalid edits are common.
+     */
     private static Edit randomEdit(Random random) {
         List<VersionChange> changes = new ArrayList<>();
         for (int i = 1 + random.nextInt(3); i > 0; i--) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** For whom pages are made ready, and how many. */
+/** Tests how many bytes of the log are prefaulted ahead of the writer at different write rates. */
 class PagePrefaulterTest {
 
     @Test

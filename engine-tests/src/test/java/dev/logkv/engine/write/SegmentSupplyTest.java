@@ -24,14 +24,17 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** How far the next segment is behind the writer who will need it. */
+/**
+ * Tests {@code SegmentSupply.lag}, which measures how far the preparation of the next log segment
+ * trails the writer that will need it.
+ */
 class SegmentSupplyTest {
 
     private static final long SEGMENT_BYTES = 8 << 20;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
 
-    @SuppressWarnings("NullAway.Init") // with each supply
+    @SuppressWarnings("NullAway.Init") // set by supplyOver
     private FinishedSegments finished;
 
     @Test
@@ -44,7 +47,7 @@ class SegmentSupplyTest {
             assertThat(supply.lag(1.0 / 8)).isZero();
             assertThat(supply.lag(1)).isEqualTo(1);
 
-            // The third of four pieces cannot be reserved, this time.
+            // Allocating the third of four pieces fails once.
             runFailingAt(supply, FileOperation.ALLOCATE, 3);
             assertThat(supply.lag(1)).isEqualTo(0.5);
             assertThat(supply.lag(7.0 / 8)).isCloseTo(6.0 / 7 - 0.5, within(1e-9));
@@ -98,15 +101,13 @@ class SegmentSupplyTest {
         }
     }
 
-    /** One call to the file system fails, once. */
+    /** Runs the supply while the nth file system call of the given kind fails. */
     private void runFailingAt(SegmentSupply supply, FileOperation operation, int nth) {
         fs.faults().failOnce(Set.of(operation), ".*", nth, Faults.Kind.IO_ERROR);
         assertThatIOException().isThrownBy(supply::run);
     }
 
-    /**
-     * @param left how much every segment leaves free
-     */
+    /** Creates a supply that must leave {@code left} bytes of the disk free. */
     private SegmentSupply supplyOver(Directory directory, long left) throws IOException {
         SimulatedScheduler scheduler = new SimulatedScheduler(1, new VirtualClock());
         finished =
@@ -138,7 +139,7 @@ class SegmentSupplyTest {
                 Long.MAX_VALUE);
     }
 
-    /** All segments are equally long. */
+    /** A space policy with a constant segment size and a constant reserve. */
     private record Fixed(long left) implements SegmentSupply.Space {
 
         @Override

@@ -21,7 +21,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A writer who finds no space, and those who may give some back. */
+/**
+ * Tests how a writer on a full disk waits for compaction to reclaim space, and when it fails
+ * instead.
+ */
 class SpaceWaitTest {
 
     private static final SpaceWait.Shortage SHORTAGE = new SpaceWait.Shortage(10, 30);
@@ -73,7 +76,7 @@ class SpaceWaitTest {
         assertThat(scheduler.millis() - began).isBetween(60_000L, 61_000L);
     }
 
-    /** The device has refused what it counts as free: nobody knows what would help. */
+    /** The disk rejected a write despite reporting free space, so it is unknown what would help. */
     @Test
     void retry_theDeviceItselfHasRefused_doesNotWait() {
         LogKVException.OutOfSpace refusal = refusal(new IOException("No space left on device"));

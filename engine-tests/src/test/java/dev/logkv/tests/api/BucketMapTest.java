@@ -25,13 +25,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a bucket as a map does beyond the {@linkplain MapContractTest contract} of maps. */
+/**
+ * Tests a bucket's map view beyond the {@linkplain MapContractTest standard contract}: concurrency,
+ * iterator resources, value equality and submaps.
+ */
 class BucketMapTest {
 
     private static final int THREADS = 4;
     private static final int CHANGES = 500;
 
-    /** How often parts are made, of parts of parts until bounds are refused. */
+    /** The number of random submap chains. Each nests submaps until the bounds are rejected. */
     private static final int PARTS = 100;
 
     @TempDir private Path temp;
@@ -152,7 +155,7 @@ class BucketMapTest {
         assertThat(map).containsExactly(Map.entry(2, 20L), Map.entry(3, 3L));
     }
 
-    /** A number as text may begin with zeros, which do not change it. */
+    /** With leading zeros, equal numbers have different encodings. */
     @Test
     void changes_equalValueHasOtherBytes_areMade() {
         Codec<Integer> numbers =
@@ -274,10 +277,10 @@ class BucketMapTest {
         assertThat(part.lastEntry()).isEqualTo(expected.lastEntry());
     }
 
-    /** A way to make a part of a map. */
+    /** A submap, head map, tail map or descending view to take of a map. */
     private record Cut<K>(int kind, K from, boolean fromInclusive, K to, boolean toInclusive) {
 
-        /** Returns the part, or null if the map refuses the bounds. */
+        /** Returns the view, or null if the map rejects the bounds. */
         @Nullable NavigableMap<K, Long> of(NavigableMap<K, Long> map) {
             try {
                 return switch (kind) {

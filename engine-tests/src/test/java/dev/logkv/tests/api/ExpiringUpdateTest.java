@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Atomic updates that set or keep an expiry. */
+/** Tests atomic updates that set or keep an entry's expiry time. */
 class ExpiringUpdateTest {
 
     private static final byte[] KEY = bytes("key");

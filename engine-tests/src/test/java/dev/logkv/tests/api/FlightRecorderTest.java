@@ -15,7 +15,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the JDK's Flight Recorder hears of a store. */
+/** Tests the JDK Flight Recorder events that a store emits. */
 class FlightRecorderTest {
 
     private static final byte[] KEY = {1};

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many keys at a time give what each of them gives alone, wherever its newest version lies. */
+/**
+ * Tests that {@code getAll} returns the same values as single gets, whether the newest version is
+ * in a memtable or a table.
+ */
 class GetAllTest {
 
     private static final int KEYS = 30_000;
@@ -54,7 +57,7 @@ class GetAllTest {
             }
         }
         try (LogKV db = LogKV.open(temp.resolve("store"), OPTIONS)) {
-            compare(db); // where nothing was read before
+            compare(db); // freshly opened, so nothing was read yet
         }
     }
 
@@ -81,7 +84,7 @@ class GetAllTest {
         }
     }
 
-    /** Some of them are in no store, and some come twice. */
+    /** Returns random keys, including absent and duplicate ones. */
     private List<byte[]> keys(int count) {
         List<byte[]> keys = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The methods that docs/guide.md shows, as they are written there. */
+/** Runs the sample methods of docs/guide.md, and checks that the guide shows them verbatim. */
 class GuideTest {
 
     private static final Path ROOT = Path.of(System.getProperty("logkv.root"));

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for no errand, as if the time for it were always over; otherwise the one behind it. */
+/** A scheduler wrapper that never waits for detached actions, as if each wait timed out at once. */
 record HastyScheduler(Scheduler delegate) implements Scheduler {
 
     @Override

@@ -4,7 +4,9 @@ import dev.logkv.LogKV;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Tries a value or a batch at the limit, and prints what came of it. */
+/**
+ * A child program that writes a value or batch at or above the size limit and prints the outcome.
+ */
 final class HugeValue {
 
     private static final byte[] KEY = {'k'};

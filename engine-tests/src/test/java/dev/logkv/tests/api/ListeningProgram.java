@@ -11,7 +11,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** A program whose store calls it back when it can answer least. */
+/**
+ * A child program that receives store callbacks where they could deadlock: during class
+ * initialization, or in a listener that exits the JVM.
+ */
 final class ListeningProgram {
 
     static final String OPEN = "open";
@@ -25,9 +28,9 @@ final class ListeningProgram {
     private ListeningProgram() {}
 
     /**
-     * Does what it is told.
+     * Runs one scenario.
      *
-     * @param args what to do, and the directory of the store
+     * @param args {@link #OPEN} or {@link #EXIT}, and the store directory
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         directory = Path.of(args[1]);
@@ -70,7 +73,7 @@ final class ListeningProgram {
                 store.put(new byte[1], new byte[1_000]);
             }
         } catch (LogKVException e) {
-            new CountDownLatch(1).await(); // what ends the program is its listener
+            new CountDownLatch(1).await(); // the listener exits the JVM
         }
     }
 }

@@ -34,12 +34,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Guava's tests of the contract of Java's concurrent and navigable maps, on a bucket as a map. They
- * test its parts, its descending map and all its sets, too.
+ * Runs Guava's contract tests for {@code ConcurrentNavigableMap} on a bucket's map view, including
+ * its submaps, descending map and collection views.
  */
 class MapContractTest {
 
-    /** One test in so many runs; 1 for all. A prime number, so that some of every kind run. */
+    /** Runs one in this many tests; 1 runs all. A prime, so that every kind of test is sampled. */
     private static final int STRIDE = Integer.getInteger("logkv.map.stride", 37);
 
     /** How many failed tests are shown. */
@@ -83,7 +83,7 @@ class MapContractTest {
                         CollectionFeature.SUPPORTS_ITERATOR_REMOVE,
                         CollectionFeature.KNOWN_ORDER,
                         CollectionSize.ANY)
-                // An entry shows one moment and cannot be set, as in ConcurrentSkipListMap.
+                // Entries are immutable snapshots, as in ConcurrentSkipListMap.
                 .suppressing(
                         MapEntrySetTester.getSetValueMethod(),
                         MapEntrySetTester.getSetValueWithNullValuesAbsentMethod(),
@@ -101,7 +101,7 @@ class MapContractTest {
         }
     }
 
-    /** Makes each map of a test from a bucket of its own, and uses them again for the next test. */
+    /** Backs each map of a test with its own bucket, and reuses the buckets for the next test. */
     private static final class ClearedBuckets extends TestStringSortedMapGenerator {
 
         private final LogKV db;

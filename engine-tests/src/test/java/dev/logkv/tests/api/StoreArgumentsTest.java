@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a store refuses, in which words, and that it has written nothing then. */
+/**
+ * Tests argument validation: size limits, error messages, and that a rejected call writes nothing.
+ */
 class StoreArgumentsTest {
 
     private static final byte[] KEY = bytes("key");
@@ -118,7 +120,7 @@ class StoreArgumentsTest {
         assertThat(hugeValue("value-limit", directory, "-Xmx5g")).containsExactly("stored");
     }
 
-    /** Takes some gigabytes of memory. */
+    /** Needs several gigabytes of memory. */
     @Test
     @EnabledIfSystemProperty(named = "logkv.huge", matches = "true")
     void batch_beyondTheLimit_isRefused(@TempDir Path directory) throws Exception {
@@ -128,7 +130,7 @@ class StoreArgumentsTest {
                 .contains("at most 2,146,435,071");
     }
 
-    /** In a JVM of its own, because the one of the tests has too small a heap. */
+    /** Runs {@link HugeValue} in a child JVM, because the test JVM's heap is too small. */
     private static List<String> hugeValue(String what, Path directory, String heap)
             throws Exception {
         try (ChildJvm child =
@@ -171,7 +173,7 @@ class StoreArgumentsTest {
                 "limit is -9223372036854775808; must be at least 0");
     }
 
-    /** Behind the greatest prefixes there is no key, so their upper bound is open. */
+    /** No key sorts after the greatest prefixes, so their ranges have no upper bound. */
     @Test
     void boundsOfPrefixes_areTakenByScansDeletionsAndBatches() {
         for (byte[] prefix : List.of(new byte[0], new byte[] {-1}, new byte[] {-1, -1}, KEY)) {
@@ -192,7 +194,7 @@ class StoreArgumentsTest {
         }
     }
 
-    /** So a program can open each bucket by the name that it has. */
+    /** This lets a program reopen any bucket by its {@code name()}. */
     @Test
     void bucketName_thatIsEmpty_isTheDefaultBucket() {
         store.put(KEY, VALUE);

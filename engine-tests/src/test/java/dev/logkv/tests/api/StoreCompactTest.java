@@ -17,7 +17,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a store does with its tables when it is asked to, and when nobody does anything. */
+/**
+ * Tests manual compaction, and the idle compaction that reclaims space after snapshots close or
+ * entries expire.
+ */
 final class StoreCompactTest {
 
     private static final long SEED = 5;
@@ -46,14 +49,14 @@ final class StoreCompactTest {
         fs.assertNothingLeaked();
     }
 
-    /** What is written after the call is not its business. */
+    /** {@code compact} does not wait for data that is written after the call. */
     @Test
     void compact_whileSomebodyWrites_returns() {
         for (int i = 0; i < 5 * KEYS; i++) {
             put();
         }
-        // The next segment is ready then. Who waits for it has the lock of the writers, and here
-        // all of them are one thread.
+        // Let the next segment become ready. A writer that waits for it holds the write lock, and
+        // here all writers share one thread.
         store.scheduler().advance(100);
         int putsMax = 40_000;
         int[] puts = {0};
@@ -92,7 +95,7 @@ final class StoreCompactTest {
         assertThat(tableBytes()).as("the older one holds it").isEqualTo(held);
         older.close();
         store.scheduler().advance(MINUTE_MILLIS);
-        // Each table was written again by itself, so there are more and smaller ones.
+        // Each table was rewritten separately, so there are more and smaller tables.
         assertThat(tableBytes()).isLessThan(once + once / 2);
     }
 
@@ -116,7 +119,7 @@ final class StoreCompactTest {
         assertThat(tableBytes()).isLessThan(once + once / 5).isLessThan(left - once / 2);
     }
 
-    /** Of every table half has expired, and the other half has not. */
+    /** Half of the entries in every table have expired. */
     @Test
     void compact_halfOfEachTableHasExpired_dropsIt() {
         long all = putSoonAndLate();
@@ -133,7 +136,7 @@ final class StoreCompactTest {
         assertThat(tableBytes()).isBetween(all / 3, all - all / 3);
     }
 
-    /** Returns the bytes of the tables: in each of them every other key expires an hour later. */
+    /** Writes keys that alternately expire in one and two hours; returns the total table size. */
     private long putSoonAndLate() {
         for (int i = 0; i < 2 * KEYS; i++) {
             db.put(key("key", i), VALUE, Duration.ofHours(1 + i % 2));
@@ -143,7 +146,7 @@ final class StoreCompactTest {
         return tableBytes();
     }
 
-    /** Whoever reads at snapshots in turn must not keep a task busy that has nothing to do. */
+    /** A series of short-lived snapshots must not wake an idle compaction task. */
     @Test
     void idle_snapshotsComeAndGo_rests() {
         putAll("key");

@@ -10,6 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that an in-memory store flushes and compacts like one on disk, and is independent of other
+ * in-memory stores.
+ */
 class StoreInMemoryTest {
 
     private static final int ENTRIES = 60_000;

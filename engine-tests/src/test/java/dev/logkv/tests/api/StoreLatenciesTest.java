@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a store says of how long its operations took. */
+/** Tests the operation counts and latencies that {@code LogKV.latencies} reports. */
 class StoreLatenciesTest {
 
     private static final byte[] KEY = {1};
@@ -86,7 +86,7 @@ class StoreLatenciesTest {
         assertThatIllegalStateException().isThrownBy(db::latencies);
     }
 
-    /** As in an image that jlink has made. */
+    /** Simulates a jlink image without the Flight Recorder module. */
     @Test
     void store_whereTheJvmHasNoFlightRecorder_works(@TempDir Path temp) throws IOException {
         Path store = temp.resolve("store");

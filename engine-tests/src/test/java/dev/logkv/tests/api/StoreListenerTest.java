@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Event listeners that do what users may do in them, on stores whose opening has something to tell.
+ * Tests event listeners that use the store, block, or exit the JVM. Most cases open a store with a
+ * torn tail, so that an event fires during open.
  */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StoreListenerTest {
@@ -39,7 +40,7 @@ class StoreListenerTest {
 
     private Path torn = Path.of("");
 
-    /** A store as a dead process leaves it, with something behind the last record. */
+    /** Creates a store as a crashed process leaves it, with a torn tail after the last record. */
     @BeforeEach
     void makeTornStore() throws IOException {
         Path whole = root.resolve("whole");
@@ -135,7 +136,7 @@ class StoreListenerTest {
         listening.join();
     }
 
-    /** Opens the torn store and waits for no listener. */
+    /** Opens the torn store with a scheduler that does not wait for listeners. */
     private LogKV openHastily(Consumer<Event> listener) {
         Environment environment =
                 new Environment(

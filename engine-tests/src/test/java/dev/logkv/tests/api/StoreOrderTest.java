@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the order of keys is good for: neighbours, pages, queues, estimates; and expiry. */
+/**
+ * Tests the operations that rely on key order (floor and ceiling, paging, queues, count estimates),
+ * and also expiry times, {@code compute} and {@code findBucket}.
+ */
 class StoreOrderTest {
 
     private static final int THREADS = 4;
@@ -204,7 +207,7 @@ class StoreOrderTest {
         }
     }
 
-    /** A queue that is filled while it is emptied, and put back at its front now and then. */
+    /** Fills and drains a queue alternately, and occasionally puts an entry back at its head. */
     @Test
     void takeFirst_entriesComeAgain_areTakenInOrder() {
         int next = 0;
@@ -223,7 +226,7 @@ class StoreOrderTest {
         assertThat(db.first()).isNull();
     }
 
-    /** What is deleted and written again in one bucket is no matter of another one. */
+    /** Deletions and overwrites in one bucket must not lower the estimate for another. */
     @Test
     void estimateCount_besideABusyBucket_isNotTooLow() {
         Bucket users = db.bucket("users");
@@ -240,7 +243,7 @@ class StoreOrderTest {
             locks.delete(key(0));
         }
         for (int round = 0; round < 2; round++) {
-            // Tables count blocks, and the deletions in them are short.
+            // Tables estimate by blocks, and tombstones are short.
             assertThat(users.estimateCount(Range.all())).isBetween(5_400L, 12_000L);
             db.flush();
         }
@@ -257,7 +260,7 @@ class StoreOrderTest {
         assertThat(db.estimateCount(Range.all())).isEqualTo(100);
     }
 
-    /** Only a scan finds out that entries have expired. */
+    /** Only a scan discovers that entries have expired. */
     @Test
     void estimateCount_manyExpiredKeys_givesUpAndContinuesAtTheNextCall() {
         db.write(

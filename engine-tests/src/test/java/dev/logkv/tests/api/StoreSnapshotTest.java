@@ -22,12 +22,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A snapshot that is closed while somebody reads from it. */
+/** Tests that a read fails if its snapshot is closed while the read is in progress. */
 class StoreSnapshotTest {
 
     private static final byte[] KEY = {1};
 
-    /** The ways to read. */
+    /** The read methods of a snapshot. */
     private enum Read {
         GET {
             @Override
@@ -59,7 +59,7 @@ class StoreSnapshotTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
 
-    /** Done when the store asks for the time, which every read does after it has begun. */
+    /** Runs when the store reads the clock, which every read does after it has started. */
     private Runnable inTheMiddle = () -> {};
 
     private LogKV open() {
@@ -87,7 +87,7 @@ class StoreSnapshotTest {
         return StoreOpener.open(environment, Path.of("/store"), Options.defaults());
     }
 
-    /** What it would have shown may be gone by then: a merge keeps only what snapshots need. */
+    /** The snapshot's data may already be gone: compaction keeps only what open snapshots need. */
     @ParameterizedTest
     @EnumSource
     void read_snapshotClosedMeanwhile_isRefused(Read read) {

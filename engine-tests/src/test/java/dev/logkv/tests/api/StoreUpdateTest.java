@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Writes that follow from what is there: compare and set, put if absent, counters. */
+/** Tests atomic read-modify-write operations: compare-and-set, put-if-absent and counters. */
 class StoreUpdateTest {
 
     private static final byte[] KEY = bytes("key");
@@ -80,7 +80,7 @@ class StoreUpdateTest {
         }
     }
 
-    /** The groups of synced writers have several additions to the same counters. */
+    /** With synced writes, one group commit contains several additions to the same counter. */
     @ParameterizedTest
     @EnumSource
     void add_manyThreads_loseNothing(Durability durability) throws InterruptedException {
@@ -114,7 +114,7 @@ class StoreUpdateTest {
         return Codec.ofLong().decode(Objects.requireNonNull(db.get(key)));
     }
 
-    /** Counts by hand: whoever is overtaken has nothing written. */
+    /** Increments with one compare-and-set, and counts a failure if another thread wins. */
     private static void swap(
             LogKV db, int thread, int i, Durability durability, AtomicInteger failed) {
         byte[] present = db.get(KEY);

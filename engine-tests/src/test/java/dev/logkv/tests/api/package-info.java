@@ -1,5 +1,5 @@
 /**
- * The public API, call by call: arguments, typed maps, ordering, snapshots, listeners, and the
- * examples of the manual.
+ * Tests of the public API: arguments, typed maps, ordering, snapshots, listeners, and the manual's
+ * examples.
  */
 package dev.logkv.tests.api;

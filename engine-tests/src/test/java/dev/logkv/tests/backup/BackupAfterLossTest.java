@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backups that are made after a loss of power, before anybody has opened the store again. */
+/** Tests backups taken after a power loss, before the store has been reopened and recovered. */
 class BackupAfterLossTest {
 
     private static final int SEEDS = 20;
@@ -47,7 +47,7 @@ class BackupAfterLossTest {
         backups(fs).create(SimulatedStore.PATH, ProgressListener.NONE);
     }
 
-    /** What is in tables by then may be lost in the log, and so may the header of its last part. */
+    /** The log may have lost flushed records, and also the header of its last segment. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void create_beforeTheStoreIsOpened_hasAllThatTheStoreHasKept(boolean isKept) {

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Stops backups, their deletion and restores at every step, by a crash and by a failing call:
- * earlier backups stay whole, and what was interrupted can be done again.
+ * Interrupts backup, prune and restore at every step, with a crash or an I/O error. Earlier backups
+ * must stay intact, and a retry must succeed.
  */
 public class BackupCrashTest {
 
@@ -43,7 +43,7 @@ public class BackupCrashTest {
     private long last;
     private int images;
 
-    /** A store with one backup that has changed since, in its tables and in its log. */
+    /** Builds a store with one backup, and then changes both its tables and its log. */
     private void prepare() {
         WorkloadScript script = new WorkloadScript(3, 20);
         script.putAll(12, SYNC, 20, 700);
@@ -90,7 +90,7 @@ public class BackupCrashTest {
         }
     }
 
-    /** All backups there are can be restored; returns how many there are. */
+    /** Checks that every backup passes verification; returns the number of backups. */
     private int assertSound(SimulatedFileSystem left) {
         Backup.Verified verified = home.backups(left).verify(ProgressListener.NONE);
         assertThat(verified.problems()).isEmpty();
@@ -105,7 +105,7 @@ public class BackupCrashTest {
     private void createAgain(SimulatedFileSystem left) {
         assertThat(assertSound(left)).isBetween(1, 3);
         Backup.Created made = home.backups(left).create(SimulatedStore.PATH, ProgressListener.NONE);
-        assertThat(made.sequence()).isBetween(last, last + 1); // a write may be under way
+        assertThat(made.sequence()).isBetween(last, last + 1); // a write may be in flight
         assertSound(left);
         assertRestores(left, new RestorePoint.Newest(), made.sequence());
     }
@@ -117,7 +117,7 @@ public class BackupCrashTest {
         home.close();
     }
 
-    /** A backup grows while others could be restoring it. */
+    /** Continuous backup extends a backup that another process could be restoring. */
     @Test
     void follow_crashesAnywhere_leavesWholeBackups_andCanBeDoneAgain() {
         prepare();
@@ -181,7 +181,7 @@ public class BackupCrashTest {
         home.close();
     }
 
-    /** Makes each call of some work fail in turn, once, and then does the work again. */
+    /** Fails each file system call of {@code work} in turn, and runs {@code check} after each. */
     private void atEveryFault(
             Consumer<BackupRepository> work, BiConsumer<SimulatedFileSystem, Boolean> check) {
         CrashImage image = fs.boundary("prepared").powerLoss();

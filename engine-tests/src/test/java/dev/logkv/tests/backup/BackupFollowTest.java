@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backup that follows a store gets all of it, whatever happens to its files and its writer. */
+/**
+ * Tests continuous backup ({@code follow}) when the store's files are replaced, tables are corrupt,
+ * or the writer dies. No write may be missed.
+ */
 class BackupFollowTest {
 
     private final BackupSite site = new BackupSite();
@@ -172,9 +175,7 @@ class BackupFollowTest {
                     if (round == 0) {
                         try (LogKV store = site.open(STORE)) {
                             store.put(KEY, new byte[] {'2'});
-                            site.copy(
-                                    STORE,
-                                    COPY); // the files before any record says that it is durable
+                            site.copy(STORE, COPY); // no witness for the batch yet
                         }
                         replaceFiles();
                     }
@@ -207,7 +208,7 @@ class BackupFollowTest {
         }
     }
 
-    /** Puts the files of the copy into the store's directory, which stays the same. */
+    /** Replaces the store's files with those of the copy, but keeps the directory itself. */
     private void replaceFiles() {
         try (Directory directory = site.fs.openDirectory(STORE)) {
             for (String name : directory.list()) {

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backup that succeeds can be restored, whatever was in the repository before. */
+/**
+ * Tests that a successful backup is restorable even if files that it shares with earlier backups
+ * were corrupt, truncated or missing.
+ */
 class BackupHealingTest {
 
     private final BackupSite site = new BackupSite();
@@ -35,7 +38,7 @@ class BackupHealingTest {
         site.fs.assertNothingLeaked();
     }
 
-    /** Makes a store with tables, segments of values of both kinds, and a log; backs it up. */
+    /** Backs up a new store that has tables, both kinds of value segment, and a log. */
     private void fill(boolean isLogEmpty) {
         try (LogKV store = site.open(STORE)) {
             for (int i = 0; i < 30; i++) {

@@ -28,17 +28,17 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /**
- * A small store on a simulated file system with its history, and a directory with backups, which
- * may be made while the store is open.
+ * Test fixture: a small store, a model of its write history, and a backup repository, on a
+ * simulated file system. Backups can be taken while the store is open.
  */
 public final class BackupHome {
 
     public static final Path BACKUPS = Path.of("/backups");
 
-    /** Where stores are restored to. */
+    /** The target directory of restores. */
     public static final Path RESTORED = Path.of("/restored");
 
-    /** Two runs make a merge. */
+    /** Two runs trigger a compaction. */
     public static final TreeShape SHAPE = new TreeShape(4 << 10, 2, 1, 512);
 
     private static final Options OPTIONS = SmallTrees.OPTIONS;
@@ -55,9 +55,9 @@ public final class BackupHome {
     }
 
     /**
-     * Opens a store that may be there already, at the end of a history.
+     * Opens or creates a store whose state is the end of {@code history}.
      *
-     * @param seed of the id of a new one
+     * @param seed determines the id of a new store
      */
     BackupHome(SimulatedFileSystem fs, Path path, History history, VirtualClock clock, long seed) {
         this.fs = fs;
@@ -77,7 +77,7 @@ public final class BackupHome {
         driver.open();
     }
 
-    /** A ground with the store in another directory. */
+    /** A {@link Ground} whose store is in a different directory. */
     private record Elsewhere(Ground ground, Path path) implements Ground {
 
         @Override
@@ -110,7 +110,7 @@ public final class BackupHome {
         return backups(fs);
     }
 
-    /** Returns the backups on another file system, such as what a crash has left. */
+    /** Returns the repository on another file system, such as a crash image. */
     BackupRepository backups(FileSystem other) {
         return new BackupRepository(
                 other,
@@ -120,7 +120,9 @@ public final class BackupHome {
                 BACKUPS);
     }
 
-    /** Stores entries that a seed decides on, synced. A minute passes. */
+    /**
+     * Writes {@code count} seeded random entries with sync, then advances the clock by a minute.
+     */
     void write(int seed, int count) {
         WorkloadScript script = new WorkloadScript(seed, 20);
         script.putAll(count, SYNC, 20, 900);
@@ -133,12 +135,12 @@ public final class BackupHome {
         return backups().create(path, ProgressListener.NONE);
     }
 
-    /** Makes a backup of this store, although the backups are of a copy of it. */
+    /** Backs up this store even if the repository belongs to a copy of it. */
     Backup.Created adopt() {
         return backups().adopting().create(path, ProgressListener.NONE);
     }
 
-    /** Restores a moment, compares the store with the history, and deletes it. */
+    /** Restores a point in time, compares the result with the history, and deletes it. */
     Backup.Restored check(RestorePoint moment) throws IOException {
         return check(fs, moment);
     }

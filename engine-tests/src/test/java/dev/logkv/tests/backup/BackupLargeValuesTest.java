@@ -28,13 +28,16 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Backups of stores whose values stay in segments of the log. */
+/**
+ * Tests backups of stores whose large values stay in log segments: an unchanged segment is shared
+ * between backups, and a diverged one never is.
+ */
 class BackupLargeValuesTest {
 
     private static final Path COPY = Path.of("/copy");
     private static final int VALUE_BYTES = 14_000;
 
-    /** So many fill a segment. */
+    /** The number of values that fill a segment. */
     private static final int VALUES = 16;
 
     private static final long SEGMENT_BYTES = 256 << 10;
@@ -74,7 +77,7 @@ class BackupLargeValuesTest {
         return ("key" + (100 + number)).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Two lines of history write the same amount into one segment, and differ in a few bytes. */
+    /** The timelines write the same amount into the same segment and differ in only a few bytes. */
     @Test
     void create_ofTwoCopies_takesNoValueOfOneForThatOfTheOther() throws IOException {
         SimulatedStore store = open(SimulatedStore.PATH, SEGMENT_BYTES);
@@ -108,7 +111,7 @@ class BackupLargeValuesTest {
             copy.db().put(key(i), i == VALUES / 2 ? value(line) : new byte[VALUE_BYTES]);
         }
         copy.db().flush();
-        for (int i = 0; i < 3; i++) { // and the segment after that is gone
+        for (int i = 0; i < 3; i++) { // so that the next segment is deleted too
             copy.db().put(key(VALUES), new byte[] {line});
             copy.db().flush();
         }
@@ -116,7 +119,7 @@ class BackupLargeValuesTest {
         copy.db().close();
     }
 
-    /** The store goes on from there, and gives the same numbers to other segments. */
+    /** The store resumes from the old files and reuses segment numbers for different data. */
     @Test
     void create_ofAStoreWhoseOldFilesWerePutBack_takesNoValueOfTheOnesBefore() throws IOException {
         SimulatedStore store = open(SimulatedStore.PATH, SEGMENT_BYTES);
@@ -140,7 +143,7 @@ class BackupLargeValuesTest {
         return value;
     }
 
-    /** Most of such a store never changes, and is in the backups already. */
+    /** Most of such a store never changes and is already in the repository. */
     @Test
     void create_again_comparesEachValueOnce_andCopiesNone() {
         SimulatedStore store = open(SimulatedStore.PATH, 1 << 20);

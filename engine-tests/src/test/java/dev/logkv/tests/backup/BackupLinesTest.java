@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
-/** Backups of stores that were repaired, replaced, or restored from a backup that is gone. */
+/**
+ * Tests backups across timelines: stores that were repaired, replaced, or restored from a pruned
+ * backup. Also covers pruning with corrupt metadata or a full disk.
+ */
 class BackupLinesTest {
 
     private static final Path COPY = Path.of("/copy");
@@ -46,7 +49,7 @@ class BackupLinesTest {
         store.write(++seed, count);
     }
 
-    /** Its log begins like that of a new store, but it has tables already. */
+    /** A repaired store's log starts like that of a new store, but it already has tables. */
     @Test
     void restore_ofARepairedStore_hasWhatWasRepaired() throws IOException {
         write(home, 20);
@@ -70,7 +73,7 @@ class BackupLinesTest {
         assertThat(StoreReader.read(restored.db(), home.history.keys())).isEqualTo(expected);
         restored.db().close();
         BackupHome.delete(fs, RESTORED);
-        home.backups().prune(1); // and with the first backup what is before its log
+        home.backups().prune(1); // drops the first backup, the base for that point
         assertThatThrownBy(() -> home.backups().restore(RESTORED, wanted, ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the nearest later point is");
@@ -114,7 +117,7 @@ class BackupLinesTest {
         home.close();
     }
 
-    /** Its own file can come back from another copy of the directory. */
+    /** The corrupt metadata file may later be recovered from another copy of the repository. */
     @Test
     void create_whileABackupCannotBeRead_leavesWhatThatOneNeeds() throws IOException {
         write(home, 3);
@@ -147,7 +150,7 @@ class BackupLinesTest {
         DamagedStore.write(fs, BACKUPS, files);
     }
 
-    /** Whoever has no space left deletes backups. */
+    /** Pruning must work without free space, since it is how users reclaim space. */
     @Test
     void prune_onAFullDevice_makesRoom() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
@@ -196,7 +199,7 @@ class BackupLinesTest {
         home.close();
     }
 
-    /** The names of files that are gone can be given to others. */
+    /** The names of deleted files may be reused for different content. */
     @Test
     void create_ofAStoreFromADeletedBackup_bringsNothingBackThatIsGone() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
@@ -267,7 +270,7 @@ class BackupLinesTest {
         }
     }
 
-    /** Nothing in the log tells the two loads apart but the time. */
+    /** In the log, the two bulk loads differ only in their timestamps. */
     @Test
     void restore_afterABulkLoad_hasThisOne_andNotThatOfAnotherCopy() throws IOException {
         home.driver.db().load(load -> load.put(bytes("a"), bytes("0")));
@@ -286,7 +289,9 @@ class BackupLinesTest {
         fs.assertNothingLeaked();
     }
 
-    /** Restores a backup, loads something, and makes a backup; returns its last operation. */
+    /**
+     * Restores a backup, bulk-loads a value and backs up again; returns the last sequence number.
+     */
     private long loadIntoCopy(long backup, String value) throws IOException {
         home.backups().restore(COPY, new RestorePoint.OfBackup(backup), ProgressListener.NONE);
         SimulatedStore copy = open(COPY);
@@ -327,7 +332,7 @@ class BackupLinesTest {
         home.close();
     }
 
-    /** All values have the same length, so the records of both stores lie in the same places. */
+    /** All values have the same length, so both stores have their records at the same offsets. */
     @Test
     void follow_aStoreThatIsRestoredInItsPlace_goesOnWithThatOne() throws IOException {
         putAll(home, "a", 10);

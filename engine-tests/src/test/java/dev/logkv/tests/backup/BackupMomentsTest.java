@@ -21,7 +21,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Restores a store to random moments of its history, and compares it with the model's state. */
+/**
+ * Tests point-in-time recovery: restores random times and sequence numbers, and compares each
+ * result with a model.
+ */
 class BackupMomentsTest {
 
     private static final long SEED = Long.getLong("logkv.backup.seed", 1);
@@ -43,8 +46,8 @@ class BackupMomentsTest {
     }
 
     /**
-     * The store is open all the time, flushes and merges; some of it is copied by single backups,
-     * and some while it is followed.
+     * The store stays open, flushing and compacting. Single backups cover the first part of its
+     * history, and continuous backup covers the rest.
      */
     @Test
     void restore_anyMomentOfAHistory_isWhatTheStoreHadThen() throws IOException {

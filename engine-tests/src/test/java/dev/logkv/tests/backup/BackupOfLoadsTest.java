@@ -13,7 +13,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** Backups of a store into which very much is loaded at once. */
+/** Tests backup and point-in-time recovery around bulk loads, which bypass the log. */
 class BackupOfLoadsTest {
 
     private final BackupHome home = new BackupHome(SimulatedFileSystem.inMemory());
@@ -25,7 +25,7 @@ class BackupOfLoadsTest {
         home.clock.advance(60_000);
     }
 
-    /** Whoever regrets a load wants the moment before it. */
+    /** Undoing a bulk load requires the point in time just before it. */
     @Test
     void restore_toAMomentBeforeALoad_thatCameBetweenTwoBackups() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
@@ -49,7 +49,7 @@ class BackupOfLoadsTest {
         home.close();
     }
 
-    /** What is missing then belongs to moments before the load; the store is whole. */
+    /** Only points in time before the load are lost; the store itself is intact. */
     @Test
     void create_afterDamageToTheLogBeforeALoad_backsUpTheStoreAllTheSame() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);

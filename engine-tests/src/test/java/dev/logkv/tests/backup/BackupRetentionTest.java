@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which stores a repository accepts, and which of their backups a prune keeps. */
+/**
+ * Tests how a backup repository tells a store from its copies, which of them it accepts, and which
+ * backups pruning keeps.
+ */
 class BackupRetentionTest {
 
     private final BackupSite site = new BackupSite();
@@ -93,7 +96,7 @@ class BackupRetentionTest {
                 .containsExactly(1, 2, 1, 2);
     }
 
-    /** Returns the repository as a host sees it on which every directory has one inode. */
+    /** Returns the repository as seen from a host where every directory has this inode number. */
     private BackupRepository on(String host, long inode) {
         return site.backups(
                 Interception.of(

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 
-/** Stores that each hold one text, and their repository, on a simulated file system. */
+/**
+ * Test fixture: a backup repository, and stores that each keep one string under a fixed key, on a
+ * simulated file system. The string identifies the state that a restore returns.
+ */
 public final class BackupSite {
 
     public static final Path STORE = SimulatedStore.PATH;
@@ -55,7 +58,7 @@ public final class BackupSite {
                 .db();
     }
 
-    /** Writes the text and lets two minutes pass; returns the time between these. */
+    /** Writes the text and advances the clock by two minutes; returns the time halfway through. */
     public long put(LogKV store, String text) {
         store.put(KEY, text.getBytes(StandardCharsets.UTF_8));
         store.sync();
@@ -75,7 +78,7 @@ public final class BackupSite {
         return number;
     }
 
-    /** Follows the store, hourly, for as long as a step that is given the round returns true. */
+    /** Runs continuous backup on an hourly schedule while {@code step} accepts the round number. */
     void follow(int keep, IntPredicate step) {
         int[] round = {0};
         backups.follow(STORE, Duration.ofHours(1), keep, _ -> step.test(round[0]++), NONE);
@@ -110,7 +113,7 @@ public final class BackupSite {
         return backups.list().backups().stream().map(Backup.Entry::number).toList();
     }
 
-    /** Replaces a directory by a copy of another one. */
+    /** Replaces directory {@code to} with a copy of {@code from}. */
     void copy(Path from, Path to) {
         delete(to);
         try {

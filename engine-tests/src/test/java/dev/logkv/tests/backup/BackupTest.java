@@ -34,7 +34,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Backups of a store, whatever becomes of it and of them. */
+/**
+ * Tests backup and restore with diverged copies, multiple timelines, corrupt files, I/O errors and
+ * gaps in the log.
+ */
 class BackupTest {
 
     private static final Path COPY = Path.of("/copy");
@@ -51,7 +54,7 @@ class BackupTest {
         store.driver.perform(new StoreAction.Flush());
     }
 
-    /** As somebody does who has deleted too much: goes back, and goes on. */
+    /** As after an accidental deletion: restore an earlier point in time and continue writing. */
     @Test
     void create_ofARestoredStore_goesOnInAnotherLine_whichIsTheOneThatCounts() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
@@ -88,7 +91,7 @@ class BackupTest {
         home.close();
     }
 
-    /** Both have the same id, the same numbers, and files of the same names. */
+    /** Both have the same store id, sequence numbers and file names. */
     @Test
     void create_ofAStoreAndItsDivergedCopy_keepsThemApart() throws IOException {
         write(home, 20);
@@ -119,7 +122,7 @@ class BackupTest {
         home.close();
     }
 
-    /** Of a segment without records, a backup has the header alone. */
+    /** A backup contains only the header of a segment without records. */
     @Test
     void create_ofACopy_leavesTheSegmentThatTheOriginalHasJustBegun() throws IOException {
         write(home, 3);
@@ -142,7 +145,7 @@ class BackupTest {
         home.close();
     }
 
-    /** One bit, in every file there is; and every file missing, or too short. */
+    /** Each file of the repository in turn gets a flipped bit, is truncated, and is deleted. */
     @Test
     void damage_inAnyFile_isNamed_andIsNeverRestored() throws IOException {
         write(home, 30);
@@ -275,7 +278,7 @@ class BackupTest {
         home.close();
     }
 
-    /** As for somebody who may only read it, or where it is on a read-only medium. */
+    /** Simulates a user with read-only access, or a store on a read-only medium. */
     @Test
     void create_ofAStoreThatCannotBeWrittenTo_isDone_andTheStoreKeepsItsLog() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
@@ -293,7 +296,7 @@ class BackupTest {
         home.close();
     }
 
-    /** Nobody has told the store to keep its log. */
+    /** Without {@code keepLog}, the store does not retain the log between backups. */
     @Test
     void restore_ofAMomentBetweenTwoBackups_isRefusedWithTheNearestOnes() throws IOException {
         write(home, 10);
@@ -330,7 +333,7 @@ class BackupTest {
         home.close();
     }
 
-    /** The file that every next backup adds to. */
+    /** Corrupts the log file that later backups append to. */
     @Test
     void create_afterDamageToTheLogOfTheBackups_mendsIt() throws IOException {
         write(home, 30);
@@ -383,7 +386,7 @@ class BackupTest {
         home.close();
     }
 
-    /** The backups of the copy have the line in their history, too. */
+    /** The copy's backups also have the original timeline in their history. */
     @Test
     void restore_ofAMomentInALineThatACopyHasContinued_findsIt() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);

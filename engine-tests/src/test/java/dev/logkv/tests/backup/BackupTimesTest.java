@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A restore to a time gives the state of that time or refuses, whatever the clocks did. */
+/**
+ * Tests point-in-time recovery with wrong or jumping clocks. A restore to a time must return the
+ * state at that time or be rejected.
+ */
 class BackupTimesTest {
 
     private static final long YEAR = 365 * 24 * 60 * MINUTE;
@@ -89,7 +92,7 @@ class BackupTimesTest {
         assertThat(refused).contains("v7").hasSizeLessThan(8);
     }
 
-    /** Such a log is in order, and only the time of the backup contradicts it. */
+    /** The log's timestamps are in order; only the time of the backup contradicts them. */
     @ParameterizedTest
     @ValueSource(longs = {YEAR, 60 * MINUTE})
     void restore_ofALogWhoseTimesStayedAhead_isRefused(long offset) {

@@ -22,8 +22,8 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two processes with one directory of backups: one does all of its work between two calls of the
- * other.
+ * Tests two processes that share a backup repository. One does all of its work between two file
+ * system calls of the other, at each such point in turn.
  */
 class BackupsAtOnceTest {
 
@@ -42,7 +42,7 @@ class BackupsAtOnceTest {
         return home.backups(other.on(fs));
     }
 
-    /** The newest backup has all that was written before any backup began. */
+    /** The newest backup must contain every write that preceded the start of any backup. */
     @Test
     void create_whileAnotherProcessMakesABackup_neverLeavesAnOlderStateAsTheNewest()
             throws IOException {
@@ -57,7 +57,7 @@ class BackupsAtOnceTest {
                                 try {
                                     home.create();
                                 } catch (LogKVException.Locked e) {
-                                    // the other one was first
+                                    // the interrupted process holds the lock
                                 }
                             });
             try {
@@ -77,7 +77,7 @@ class BackupsAtOnceTest {
         home.close();
     }
 
-    /** Whoever reads takes no lock. */
+    /** Verification takes no lock. */
     @Test
     void verify_whileAnotherProcessMakesBackupsAndDeletesThem_findsNoDamage() throws IOException {
         boolean isMet = true;
@@ -104,7 +104,7 @@ class BackupsAtOnceTest {
         home.close();
     }
 
-    /** A file that is deleted may come back with the same name, of another line of history. */
+    /** A deleted file may reappear under the same name, from another timeline. */
     @Test
     void restore_whileAnotherProcessReplacesFiles_succeedsOnceItHasBegun() throws IOException {
         home.backups().keepLog(home.path, 1 << 30);

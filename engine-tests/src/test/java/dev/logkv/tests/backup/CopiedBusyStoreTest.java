@@ -28,15 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Copies of a store that ordinary tools make while it is written to: file by file, in any order,
- * piece by piece. Such a copy has all that there was when the copying began, or it is refused.
+ * Tests copies of a live store made as ordinary tools make them: file by file, in any order, in
+ * chunks. A copy must either contain every write that preceded the copying, or fail to open.
  */
 class CopiedBusyStoreTest {
 
     private static final int ROUNDS = 60;
     private static final int PIECE_BYTES = 2_048;
 
-    /** Enough for the store to flush, and to use the file again that is being copied. */
+    /** Enough puts for the store to flush and recycle the file that is being copied. */
     private static final int PUTS_MAX = 3_000;
 
     @TempDir private Path temp;
@@ -103,7 +103,7 @@ class CopiedBusyStoreTest {
                     }
                 }
             } catch (NoSuchFileException gone) {
-                // cp says so, and goes on
+                // cp reports the missing file and continues
             }
         }
     }

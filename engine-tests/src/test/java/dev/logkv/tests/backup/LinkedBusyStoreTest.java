@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The first open of a copy made of links, while the other store is written to: at any moment of the
- * copying of the log, also in the middle of a read.
+ * Tests the first open of a hard-linked copy, which copies the shared log while the original store
+ * writes to it, even in the middle of a read. The copy must show a state that the original had.
  */
 class LinkedBusyStoreTest {
 
@@ -39,12 +39,12 @@ class LinkedBusyStoreTest {
     private final VirtualClock clock = new VirtualClock();
     private SplittableRandom random = new SplittableRandom(0);
 
-    @SuppressWarnings("NullAway.Init") // each round opens one
+    @SuppressWarnings("NullAway.Init") // opened in each round
     private LogKV original;
 
     private int written;
 
-    /** Segments that are copied in one piece, and in several. */
+    /** Covers segments that are copied in one chunk and in several. */
     @ParameterizedTest
     @CsvSource({"4096, 30", "65536, 30", "524288, 8"})
     void open_whileTheOtherIsWritten_findsAStateThatItHad(int segmentBytes, int rounds)
@@ -108,7 +108,7 @@ class LinkedBusyStoreTest {
         return StoreOpener.open(environment, path, options);
     }
 
-    /** Has the original written to in the middle of reads. */
+    /** Wraps a file system object so that the original store is written to during its reads. */
     private Object busy(Object real) {
         return switch (real) {
             case FileSystem _ -> proxy(FileSystem.class, real);

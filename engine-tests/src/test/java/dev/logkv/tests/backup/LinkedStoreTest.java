@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A store and its copy that share their files, as {@code cp -al} leaves them. */
+/**
+ * Tests a store and a hard-linked copy of it, as made by {@code cp -al}. Writes to one must never
+ * change the other.
+ */
 class LinkedStoreTest {
 
     private static final int KEYS = 24;
@@ -94,7 +97,7 @@ class LinkedStoreTest {
         check(copy, "other");
     }
 
-    /** Every crash while the segments get files of their own leaves two stores that are whole. */
+    /** A crash at any point while open copies the shared segments must leave both stores intact. */
     @Test
     void open_crashWhileFilesAreCopied_leavesBothWhole() throws IOException {
         Path copy = Path.of("/copy");
@@ -124,7 +127,7 @@ class LinkedStoreTest {
         }
     }
 
-    /** Called deep inside the engine, which must not see what goes wrong here. */
+    /** Returns failures instead of throwing them, because it runs inside the engine's I/O calls. */
     private List<String> goOnFrom(CrashImage image, Path copy, Map<String, ByteBuffer> linked) {
         try (SimulatedFileSystem left = image.openCrashable(CrashOptions.of(1, 3))) {
             SimulatedStore store = open(left);
@@ -157,7 +160,7 @@ class LinkedStoreTest {
         return files;
     }
 
-    /** Linked while the store has a file that waits to be recycled. */
+    /** The links are made while the store has a file waiting to be recycled. */
     @Test
     void recycle_fileThatWasLinkedMeanwhile_isLeftToTheCopy() throws IOException {
         Path original = temp.resolve("original");
@@ -180,7 +183,9 @@ class LinkedStoreTest {
         }
     }
 
-    /** Log, tables and separated values; and if it was killed a torn record at the end. */
+    /**
+     * Creates a store with a log, tables and separated values, plus a torn tail if it was killed.
+     */
     private void create(Path path, boolean wasKilled) throws IOException {
         Path running = wasKilled ? temp.resolve("running") : path;
         try (LogKV store = open(running)) {
@@ -222,7 +227,7 @@ class LinkedStoreTest {
         return files;
     }
 
-    /** Writes until every file that was there is merged away, deleted or recycled. */
+    /** Writes until every original file has been compacted away, deleted or recycled. */
     private void useUp(Path path, String text) {
         for (int round = 0; round < 3; round++) {
             try (LogKV store = open(path)) {

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of a store that is open. */
+/** Tests checkpoints: consistent, independent copies of an open store. */
 class StoreCheckpointTest {
 
     private static final int KEYS = 500;
@@ -49,7 +49,7 @@ class StoreCheckpointTest {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
-    /** Some values are long enough to stay in the log. */
+    /** Writes random values, some of them large enough to stay in the value log. */
     private void write(Bucket bucket, int count) {
         for (int i = 0; i < count; i++) {
             byte[] value = new byte[random.nextInt(20) == 0 ? 3_000 : 40];
@@ -99,7 +99,7 @@ class StoreCheckpointTest {
                 .branch();
     }
 
-    /** Each copy has a whole number of the batches that another thread writes. */
+    /** No checkpoint may contain only part of a concurrent batch. */
     @Test
     void checkpoint_besideAWriter_isAStateThatTheStoreHad() throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
@@ -146,7 +146,7 @@ class StoreCheckpointTest {
         Files.delete(directory);
     }
 
-    /** What is damaged in a copy is not taken for a write that was never finished. */
+    /** Corruption in a checkpoint's last record must not be mistaken for a torn tail. */
     @Test
     void verify_lastRecordOfACopyIsDamaged_isReported() throws IOException {
         Path copy = temp.resolve("copy");
@@ -230,8 +230,8 @@ class StoreCheckpointTest {
     }
 
     /**
-     * Returns how many files a store has after 200 flushes and some copies, each of which is
-     * deleted.
+     * Returns a store's file count after 200 flushes and {@code copies} checkpoints, each of which
+     * is deleted again.
      */
     private static int filesAfter(int copies) throws IOException {
         Path copy = Path.of("/copy");

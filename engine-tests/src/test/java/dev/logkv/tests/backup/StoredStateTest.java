@@ -33,10 +33,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of a store at one moment, while somebody writes. */
+/**
+ * Tests {@link StoredState}, a consistent point-in-time view of a store's files that is read from
+ * outside the store, with a concurrent writer, a lost log header or a failing fsync.
+ */
 class StoredStateTest {
 
-    /** How many there are for each state that is read. */
+    /** Writes allowed per state that is read. */
     private static final int WRITES = 300;
 
     @TempDir private Path temp;
@@ -45,7 +48,7 @@ class StoredStateTest {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
-    /** Reads all records of a part, and checks that they end where it says. */
+    /** Reads all records of a log part, and checks them against its declared end. */
     private static void check(LogPart part) throws IOException {
         SegmentHeader header = part.header();
         try (Arena arena = Arena.ofConfined()) {
@@ -64,7 +67,7 @@ class StoredStateTest {
 
     @Test
     void open_besideAWriter_isOneStateWithAWholeLog() throws Exception {
-        Semaphore writes = new Semaphore(0); // so that a slow reader does not get more to read
+        Semaphore writes = new Semaphore(0); // limits the writes if the reader is slow
         Path store = temp.resolve("store");
         try (LogKV db = TreeStore.open(store)) {
             Thread writer =
@@ -108,7 +111,7 @@ class StoredStateTest {
         }
     }
 
-    /** As a loss of power can leave it: the header of the log was not durable yet. */
+    /** Simulates a power loss before the log's header was durable. */
     @Test
     void copies_ofAStoreWithoutALogYet_goOnWithTheRightTimes() throws IOException {
         Path store = temp.resolve("store");
@@ -135,7 +138,7 @@ class StoredStateTest {
         }
     }
 
-    /** As on SquashFS, where a file cannot be forced. */
+    /** Simulates SquashFS, where fsync fails. */
     @Test
     void open_whereNothingCanBeForced_hasWhatTheLogKnowsToBeDurable() throws IOException {
         SimulatedFileSystem fs = SimulatedFileSystem.inMemory();

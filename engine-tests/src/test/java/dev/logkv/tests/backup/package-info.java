@@ -1,2 +1,2 @@
-/** Backups, point-in-time recovery, checkpoints, and copies made with other tools. */
+/** Tests of backups, point-in-time recovery, checkpoints, and copies made with other tools. */
 package dev.logkv.tests.backup;

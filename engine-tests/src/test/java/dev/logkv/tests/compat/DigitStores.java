@@ -16,10 +16,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Makes the stores in {@code golden/digits}, each in a zip. It has to run with the engine of commit
- * e04c49c on the class path, which names files in the digits of the default locale.
+ * Generates the zipped stores in {@code golden/digits}. Run it with the engine of commit e04c49c on
+ * the class path, which writes file names in the digits of the default locale.
  *
- * <p>Every session of a store puts {@value #KEYS} keys that begin with its letter.
+ * <p>Each session of a store puts {@value #KEYS} keys that start with the session's letter.
  */
 final class DigitStores {
 

@@ -33,15 +33,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens stores whose files are named in the digits of a locale, as {@link DigitStores} has made
- * them.
+ * Tests opening stores whose file names use a locale's non-ASCII digits, as release e04c49c wrote
+ * them. {@link DigitStores} generated the stores.
  */
 @Tag("text")
 class FileNamesTest {
 
     private static final Options OPTIONS = Options.builder().segmentBytes(1 << 20).build();
 
-    /** The least that the crashes have to come to, so that none is lost unnoticed. */
+    /** Lower bound on the crash images checked, so that lost coverage fails the test. */
     private static final int IMAGES_MIN = 15;
 
     private int images;
@@ -104,7 +104,7 @@ class FileNamesTest {
                     }
                 }
             }
-            assertSessions(fs, "a", "a"); // as the message says
+            assertSessions(fs, "a", "a"); // after following the message's advice
         }
     }
 
@@ -162,10 +162,10 @@ class FileNamesTest {
     }
 
     /**
-     * Opens a store twice, and expects files beside it.
+     * Opens a store twice, and checks its keys and the files that were set aside.
      *
-     * @param sessions whose keys it has
-     * @param last the value of the last key, or null if it has none
+     * @param sessions the letters of the sessions whose keys must be present
+     * @param last the expected value of the key "last", or null if it must be absent
      */
     private static void assertOpens(
             String store, String sessions, @Nullable String last, String... aside)

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of a log segment, as version 1 wrote them first. The golden file never changes after a
- * release: a test that fails here found a change of the format.
+ * Compares log segment format version 1 with its golden file. The golden file never changes after a
+ * release, so a failure here means that the format has changed.
  */
 @Tag("text")
 class GoldenSegmentTest {
@@ -44,7 +44,7 @@ class GoldenSegmentTest {
     private static final String SEGMENT = "000000000001.log";
     private static final String GOLDEN = "/golden/log-segment-v1.log";
 
-    /** Of the golden file. */
+    /** The store id in the golden file. */
     private static final UUID STORE_ID = new UUID(0xbeeb8da1658eec67L, 0xf893a2eefb32555eL);
 
     private final VirtualClock clock = new VirtualClock();
@@ -139,7 +139,7 @@ class GoldenSegmentTest {
         }
     }
 
-    /** Lines of 16 bytes, so that a difference can be read. */
+    /** Formats bytes as hex lines of 16 bytes, for readable diffs. */
     private static List<String> hex(byte[] bytes) {
         List<String> lines = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += 16) {

@@ -19,12 +19,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** Stores that releases have written hold the same in this build. */
+/**
+ * Tests that this build reads the expected contents from stores that releases wrote, and that the
+ * check itself detects differences.
+ */
 class GoldenStoreTest {
 
     @TempDir Path root;
 
-    /** The compressed one is read where the compressor is, in its module. */
+    /** The LZ4 store is tested in the compressor's module. */
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "LZ4")
     void open_storeOfARelease_holdsEverythingForAllItsLife(GoldenKind kind) throws IOException {
@@ -59,7 +62,7 @@ class GoldenStoreTest {
         }
     }
 
-    /** The same values, without an end. */
+    /** Rewrites the same values without an expiry. */
     @Test
     void check_lostExpiry_isNoticedWhenTheStoreIsOld() throws IOException {
         GoldenStore golden = unpack();

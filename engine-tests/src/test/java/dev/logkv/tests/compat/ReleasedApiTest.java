@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs written against a release still link, and compile but for patterns of grown records. */
+/**
+ * Compares the public API with that of each release. Programs written against a release must still
+ * link, and must still compile unless they use a record pattern on a record that has gained
+ * components.
+ */
 class ReleasedApiTest {
 
     @ParameterizedTest

@@ -35,8 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A backup repository, a checkpoint, holds, a retained bulk load and encoded values, all written by
- * release 00719bb2, work in this build. {@link #main} wrote them: never change what it writes.
+ * Tests that this build can use a backup repository, a checkpoint, holds, a retained bulk load and
+ * encoded values that release 00719bb2 wrote. {@link #main} generated them; never change what it
+ * writes.
  */
 class ReleasedFilesTest {
 

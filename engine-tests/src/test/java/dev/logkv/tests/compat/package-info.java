@@ -1,2 +1,4 @@
-/** Compatibility with releases: their golden files open, and their API still links. */
+/**
+ * Tests of compatibility with releases: their golden files still open, and their API still links.
+ */
 package dev.logkv.tests.compat;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Change feeds as their users see them, on real files. */
+/** Tests change feeds through the public API, on real files. */
 class ChangeFeedTest {
 
     private static final Options SYNCED =
@@ -237,7 +237,7 @@ class ChangeFeedTest {
         }
     }
 
-    /** The log does not say yet that what the snapshot shows is durable. */
+    /** The log has no witness yet that the snapshot's data is durable. */
     @Test
     void anotherProcess_acknowledgesASnapshot_andDoesNotGetItAgain() {
         db.put(bytes("a"), bytes("1"), Durability.BUFFERED);
@@ -346,7 +346,7 @@ class ChangeFeedTest {
         }
     }
 
-    /** Returns what the snapshot of a feed has for a key. */
+    /** Returns a key's value in the feed's initial snapshot. */
     private static byte @Nullable [] firstValue(ChangeFeed feed, byte[] key) {
         return Objects.requireNonNull(feed.snapshot(), "snapshot").get(key);
     }

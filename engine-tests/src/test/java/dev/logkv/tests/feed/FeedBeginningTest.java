@@ -27,15 +27,18 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens to a store while a feed of it begins, or reads. */
+/**
+ * Tests edge cases of opening and reading a change feed: concurrent bucket creation, an unreadable
+ * segment, a failed start, retention limits and a dropped feed.
+ */
 class FeedBeginningTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
 
-    /** What somebody does when the store is opened for a feed, once. */
+    /** Runs once, when a feed next opens the store's directory. */
     private Runnable meanwhile = () -> {};
 
-    /** The file that cannot be opened. */
+    /** The name of the file that fails to open. */
     private String refused = "";
 
     private final LogKV db = open();
@@ -104,7 +107,7 @@ class FeedBeginningTest {
         try (ChangeFeed feed = db.changes(FeedStart.now())) {
             put("", "a");
             put("", "b");
-            db.flush(); // and the log goes on in the next segment
+            db.flush(); // rolls the log to the next segment
             put("", "c");
             refused = "000000000002.log";
 
@@ -136,7 +139,7 @@ class FeedBeginningTest {
                 .isInstanceOf(FeedLost.class);
     }
 
-    /** Whoever tries again and again must not fill the directory. */
+    /** Repeated failed attempts must not fill the directory with holds. */
     @Test
     void feedThatCannotBegin_leavesNothing() throws IOException {
         for (int i = 0; i < 3; i++) {
@@ -149,7 +152,7 @@ class FeedBeginningTest {
         }
     }
 
-    /** The one who follows it may end later than it. */
+    /** A consumer may outlive its dropped feed. */
     @Test
     void acknowledge_afterTheFeedWasDropped_doesNotBringItBack() {
         try (ChangeFeed feed = db.changes("copy", FeedStart.now())) {

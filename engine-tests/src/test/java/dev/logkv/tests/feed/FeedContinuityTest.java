@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A consumer sees every change or gets an error, and gets no error if it has missed nothing. */
+/**
+ * Tests change feeds across restarts, replaced files and segment recycling. A consumer must see
+ * every change or get an error, and must get no error if it has missed nothing.
+ */
 class FeedContinuityTest {
 
     private static final Path COPY = Path.of("/copy");
@@ -78,7 +81,7 @@ class FeedContinuityTest {
             db = open(PATH);
             put("b");
             clock.advance(1); // marks with equal times and offsets have equal checksums
-            try (LogKV copy = open(COPY)) { // now the only owner of the file that the feed mapped
+            try (LogKV copy = open(COPY)) { // now the sole owner of the file that the feed mapped
                 copy.put(new byte[] {'x'}, new byte[0]);
             }
             if (isFlushed) {
@@ -247,7 +250,7 @@ class FeedContinuityTest {
             FeedPosition position = unnamed.position();
             db.flush();
             clock.advance(Duration.ofDays(60).toMillis());
-            put("a"); // too late for the time field of the empty segment, which is rolled
+            put("a"); // overflows the empty segment's time field and rolls it
             restart();
 
             assertThat(db.feeds()).noneMatch(FeedInfo::isLost);
@@ -389,7 +392,7 @@ class FeedContinuityTest {
         db.sync();
     }
 
-    /** Loads three pieces. */
+    /** Bulk-loads enough data for a feed to return it in three pieces. */
     private void load(int prefix) {
         db.load(
                 load -> {

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** Wherever a crash comes while a feed is made or acknowledged, it goes on without a gap. */
+/**
+ * Crashes at every I/O boundary while a change feed is created or acknowledged. The feed must
+ * resume without a gap.
+ */
 class FeedCrashTest {
 
     private static final int IMAGES_MAX = 20;
@@ -42,7 +45,7 @@ class FeedCrashTest {
         db.put(new byte[] {'k'}, value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The feed begins after so many batches, or a later one if it was not made yet. */
+    /** Checks that the feed resumes after at most {@code acknowledged + 1} batches. */
     private void check(CrashImage image, int acknowledged) {
         images++;
         try (SimulatedFileSystem left = image.open();

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A feed returns every batch that was written, once and in order, whatever happens between: rolls,
- * flushes, merges, dropped buckets, the end of either side, and the loss of power.
+ * Model test of change feeds. A feed must return every batch once and in order, across segment
+ * rolls, flushes, compactions, dropped buckets, restarts of the store or the consumer, and power
+ * loss.
  */
 class FeedModelTest {
 
@@ -51,14 +52,14 @@ class FeedModelTest {
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final VirtualClock clock = new VirtualClock();
 
-    /** What was written, by the sequence number of its last operation. */
+    /** The written batches, keyed by the sequence number of their last operation. */
     private final NavigableMap<Long, String> written = new TreeMap<>();
 
     private SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(SEED, 3));
     private SimulatedStore store = open();
     private @Nullable ChangeFeed feed;
 
-    /** Up to where the feed has returned everything, and to where that was acknowledged. */
+    /** The last sequence number that the feed returned, and the last that was acknowledged. */
     private long returned;
 
     private long acknowledged;
@@ -107,7 +108,7 @@ class FeedModelTest {
         for (int i = 0; i < count; i++) {
             changes.add(change(BUCKETS.get(random.nextInt(BUCKETS.size()))));
         }
-        changes.forEach(change -> db.bucket(change.bucket())); // its creation is no change
+        changes.forEach(change -> db.bucket(change.bucket())); // not reported by feeds
         db.write(
                 batch ->
                         changes.forEach(
@@ -127,7 +128,7 @@ class FeedModelTest {
         written.put(db.stats().sequence(), FeedWords.words(changes));
     }
 
-    /** All of it is one batch, in whatever pieces it comes. */
+    /** A bulk load is one batch, even if the feed returns it in several pieces. */
     private void load() {
         Bucket bucket = store.db().bucket(BUCKETS.get(random.nextInt(BUCKETS.size())));
         NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
@@ -200,7 +201,7 @@ class FeedModelTest {
         }
     }
 
-    /** Ends the feed, and begins it again where it was acknowledged. */
+    /** Closes the feed and reopens it at the acknowledged position. */
     private void follow() {
         end();
         feed = store.db().changes("model", FeedStart.now());
@@ -221,7 +222,7 @@ class FeedModelTest {
         follow();
     }
 
-    /** What a feed has returned is still there after that, and whatever is there comes later. */
+    /** Every batch that the feed returned must survive; the other survivors are returned later. */
     private void losePower() {
         end();
         SimulatedFileSystem before = fs;

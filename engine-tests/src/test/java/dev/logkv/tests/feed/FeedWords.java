@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a change feed returns, in words that can be compared. */
+/** Formats the batches of a change feed as strings, for assertions. */
 public final class FeedWords {
 
     private FeedWords() {}
 
-    /** Returns all batches that are there by now. */
+    /** Returns all batches that are currently available, one string each. */
     public static List<String> words(ChangeFeed feed) {
         List<String> words = new ArrayList<>();
         for (ChangeBatch batch = feed.next(); batch != null; batch = feed.next()) {

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What others do with a store whose log somebody holds. */
+/** Tests verify, checkpoint and repair on a store whose log segments are pinned by a hold. */
 class HeldStoreTest {
 
     private static final Path COPY = Path.of("/copy");

@@ -1,2 +1,2 @@
-/** Change feeds, and the holds that retain the log for them. */
+/** Tests of change feeds and of the holds that retain the log for them. */
 package dev.logkv.tests.feed;

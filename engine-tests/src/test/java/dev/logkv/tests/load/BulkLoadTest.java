@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bulk loads as their users see them, on real files. */
+/** Tests bulk loads through the public API, on real files. */
 class BulkLoadTest {
 
     private static final Options OPTIONS =

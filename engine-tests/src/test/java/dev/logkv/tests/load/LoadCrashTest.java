@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** A crash anywhere in a bulk load leaves all of it or nothing, and everything else. */
+/**
+ * Crashes at every I/O boundary of a bulk load. The load must be atomic, and all other data must
+ * survive.
+ */
 class LoadCrashTest {
 
     private static final int IMAGES_MAX = 12;
@@ -34,7 +37,7 @@ class LoadCrashTest {
                     .freeSpaceFloor(0)
                     .build();
 
-    /** In the store before the load; then in the load, out of order so that all is merged. */
+    /** The store's entries before and after the load, whose unsorted input forces a merge. */
     private static final List<String> BEFORE = List.of("a=old", "c=old", "x=old");
 
     private static final List<String> AFTER = List.of("a=old", "b=new", "c=new", "d=new", "x=old");
@@ -61,7 +64,7 @@ class LoadCrashTest {
                     }
                 });
 
-        db.compact(); // what was loaded is merged with the rest, and its feed has not come yet
+        db.compact(); // compacts the loaded tables before the feed has read them
         fs.onBoundary(null);
         assertThat(entries(db)).isEqualTo(AFTER);
         System.out.printf(
@@ -91,7 +94,7 @@ class LoadCrashTest {
         }
     }
 
-    /** It has the load in its place, or says that something is missing. */
+    /** Checks that the feed returns the load in order, or reports that it lost changes. */
     private void checkFeed(LogKV db, CrashImage image, boolean isLoaded) {
         List<String> expected = new ArrayList<>(List.of("put  a=old", "put  c=old", "put  x=old"));
         if (isLoaded) {

@@ -23,7 +23,10 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A bulk load that the device refuses, and what is left of it. */
+/**
+ * Tests bulk loads that fail with an I/O error or a full disk. The store must stay recoverable and
+ * leak no files.
+ */
 class LoadFaultTest {
 
     private static final Options OPTIONS =
@@ -45,7 +48,7 @@ class LoadFaultTest {
         return SimulatedStore.open(fs, OPTIONS, 1, new VirtualClock()).db();
     }
 
-    /** The log may begin in a new segment by then, if the edit that says so has got through. */
+    /** If the version edit reached the manifest, the log already starts in a new segment. */
     @Test
     void storeThatWasPoisonedByALoad_opensAgain() {
         for (int nth = 1; nth <= 6; nth++) {

@@ -1,2 +1,2 @@
-/** Bulk loads, also under crashes and I/O errors. */
+/** Tests of bulk loads, including crashes and I/O errors. */
 package dev.logkv.tests.load;

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Readers of a store whose writer flushes the log, and deletes its files, while they read it: after
- * each of their calls once.
+ * Tests read-only access while the writer flushes and deletes log segments. The flush is injected
+ * before each of the reader's directory calls in turn, and the reader must still see all writes.
  */
 class OvertakenReaderTest {
 
@@ -42,7 +42,7 @@ class OvertakenReaderTest {
     private final VirtualClock clock = new VirtualClock();
     private final LogKV db = SimulatedStore.open(fs, OPTIONS, 1, clock).db();
 
-    /** How many calls the reader may make before the writer flushes. */
+    /** Counts down the reader's calls; the writer flushes at zero. */
     private int left = Integer.MAX_VALUE;
 
     private int puts;
@@ -84,7 +84,7 @@ class OvertakenReaderTest {
                 Arena::allocate);
     }
 
-    /** Has the writer flush after the first call, the second, and so on. */
+    /** Repeats a read, with the writer flushing at its first call, then its second, and so on. */
     private void overtakeEverywhere(Consumer<Long> reading) {
         for (int calls = 1; calls < CALLS_MAX; calls++) {
             put(60);

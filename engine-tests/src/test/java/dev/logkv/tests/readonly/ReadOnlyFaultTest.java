@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Calls that fail while a store is opened to be read only, and while it is refreshed. */
+/**
+ * Injects I/O errors while a read-only store opens or refreshes. A failed refresh must leave a
+ * consistent state, and the next one must succeed.
+ */
 class ReadOnlyFaultTest {
 
     private static final int KEYS = 100;
@@ -51,7 +54,10 @@ class ReadOnlyFaultTest {
         }
     }
 
-    /** Makes the next call fail, the second, and so on; begins again when there are no more. */
+    /**
+     * Runs a read whose nth call fails, and returns whether it threw. Each run advances n, which
+     * wraps to 1 after the last call.
+     */
     private boolean fails(Runnable reading) {
         long before = fs.faults().injected();
         fs.faults().failOnce(EnumSet.allOf(FileOperation.class), ".*", nth, Faults.Kind.IO_ERROR);

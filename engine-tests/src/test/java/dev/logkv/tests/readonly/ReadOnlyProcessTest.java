@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores that are read by one process and written to by another, or by none. */
+/**
+ * Tests read-only stores with real processes: a writer in another JVM that gets killed, and a
+ * read-only mount.
+ */
 class ReadOnlyProcessTest {
 
     private static final int WRITERS = Effort.of(2, 3);
@@ -29,7 +32,7 @@ class ReadOnlyProcessTest {
 
     @TempDir private Path temp;
 
-    /** Returns the number of the batch that all keys are of. */
+    /** Checks that all keys come from the same batch, and returns its number. */
     private static long batchOf(LogKV db) {
         long batch = BusyWriter.numberOf(requireNonNull(db.get(BusyWriter.key(0))));
         int keys = 0;

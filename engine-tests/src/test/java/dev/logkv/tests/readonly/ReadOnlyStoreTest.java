@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores that are only read, mostly while somebody writes to them. */
+/**
+ * Tests read-only stores, mostly with a writer in the same process: refresh, snapshots, checkpoints
+ * and rejected writes.
+ */
 class ReadOnlyStoreTest {
 
     private static final int KEYS = 400;
@@ -54,7 +57,7 @@ class ReadOnlyStoreTest {
         return content;
     }
 
-    /** Does something that a store's files show. */
+    /** Performs a random write or maintenance operation. */
     private static void change(LogKV db, SplittableRandom random) {
         Bucket bucket = random.nextBoolean() ? db : db.bucket("bucket " + random.nextInt(3));
         switch (random.nextInt(40)) {
@@ -137,7 +140,7 @@ class ReadOnlyStoreTest {
                 Path copy = temp.resolve("copy" + i);
                 Checkpoint made = reader.checkpoint(copy);
                 assertThat(made.sequence()).isEqualTo(db.stats().sequence());
-                // A merge may have deleted the other name of a table since.
+                // A compaction may since have deleted the original's link to a table.
                 assertThat(made.linkedBytes()).isGreaterThanOrEqualTo(linkedBytes(copy));
                 Map<String, Map<Integer, Integer>> then = content(db);
                 for (int n = random.nextInt(30); n >= 0; n--) {
@@ -173,7 +176,9 @@ class ReadOnlyStoreTest {
         }
     }
 
-    /** As somebody does who goes back to a copy. Both give the same numbers to other tables. */
+    /**
+     * Simulates a rollback to a checkpoint. Both stores use the same numbers for different tables.
+     */
     @Test
     void refresh_ofACopyInThePlaceOfTheStore_isRefused() throws IOException {
         Path store = temp.resolve("store");
@@ -200,7 +205,7 @@ class ReadOnlyStoreTest {
         }
     }
 
-    /** Returns the length of all files that have another name elsewhere. */
+    /** Returns the total size of the files that have more than one hard link. */
     private static long linkedBytes(Path store) {
         long bytes = 0;
         for (File file : Objects.requireNonNull(store.toFile().listFiles())) {
@@ -214,7 +219,7 @@ class ReadOnlyStoreTest {
         return bytes;
     }
 
-    /** Each batch gives ten keys one value. */
+    /** Each batch writes the same value to ten keys. */
     @Test
     void read_besideAWriter_seesWholeBatches() throws Exception {
         AtomicBoolean ended = new AtomicBoolean();

@@ -15,7 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The readers' lock as a writer in another process sees it. */
+/**
+ * Tests the shared file lock that read-only stores hold, by probing it from another process as a
+ * writer would.
+ */
 class ReadersLockTest {
 
     @TempDir private Path store;

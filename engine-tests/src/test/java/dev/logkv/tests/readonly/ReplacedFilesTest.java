@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A read-only store whose files are replaced under their names sees every change, or throws. */
+/**
+ * Tests a read-only store whose files or directory are replaced under the same names. A refresh
+ * must see every change or throw.
+ */
 class ReplacedFilesTest {
 
     @TempDir private Path temp;

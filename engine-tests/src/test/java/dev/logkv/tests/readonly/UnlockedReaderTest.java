@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A reader that has lost its lock throws when the writer recycles a segment under it. */
+/**
+ * Tests that a read-only store that has lost its shared lock throws when the writer recycles a
+ * segment that it reads.
+ */
 class UnlockedReaderTest {
 
     private static final int KEYS = 6;

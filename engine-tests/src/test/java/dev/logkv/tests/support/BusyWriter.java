@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Writes to a store until it is killed: each batch gives all keys one value, which is one higher
- * than the last. Segments and tables are small, so flushes and merges go on all the time.
+ * A child program that writes to a store until it is killed. Each batch sets all keys to the next
+ * value of a counter. Segments and tables are small, so flushes and compactions run constantly.
  */
 public final class BusyWriter {
 
     public static final String OPEN = "open";
 
-    /** How many keys there are. */
+    /** The number of keys in each batch. */
     public static final int KEYS = 20;
 
-    /** Every so many batches the log is forced. */
+    /** Batches between syncs of the log. */
     private static final int SYNC_EACH = 100;
 
     private BusyWriter() {}
@@ -48,7 +48,7 @@ public final class BusyWriter {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
-    /** One in thirty is long enough to stay in the log. */
+    /** Returns a batch's value. One in thirty is large enough to stay in the value log. */
     private static byte[] value(long number) {
         byte[] value = new byte[number % 30 == 0 ? 3_000 : 30];
         Arrays.fill(value, (byte) number);
@@ -57,9 +57,9 @@ public final class BusyWriter {
     }
 
     /**
-     * Returns the number of the batch that a value is of.
+     * Returns the number of the batch that wrote a value.
      *
-     * @throws AssertionError if no batch has written it
+     * @throws AssertionError if no batch wrote it
      */
     public static long numberOf(byte[] value) {
         long number = ByteBuffer.wrap(value).getLong();

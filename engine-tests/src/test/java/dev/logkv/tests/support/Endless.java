@@ -12,8 +12,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cases without an end, a batch of them from every seed, which run on all processors until enough
- * was looked at. Each case is confined to one thread, and depends on its seed alone.
+ * Runs an unbounded stream of test cases on all processors until a stop condition holds. Each seed
+ * yields a list of cases. A case runs on one thread and depends only on its seed.
  */
 public final class Endless<T> {
 
@@ -30,18 +30,16 @@ public final class Endless<T> {
         this.batches = batches;
     }
 
-    /**
-     * @param batches the cases of a seed, which are counted from 0
-     */
+    /** Creates a stream from a function that returns the cases of each seed, starting at seed 0. */
     public static <T> Endless<T> of(LongFunction<List<T>> batches) {
         return new Endless<>(batches);
     }
 
     /**
-     * Runs cases, in their order, and returns when all that were begun have ended.
+     * Starts cases in order, and returns when all started cases have finished.
      *
-     * @param enough asked with the number of cases that were begun, before the next one
-     * @throws AssertionError if a case fails; no other is begun then
+     * @param enough the stop condition; receives the number of started cases before each new one
+     * @throws AssertionError if a case fails; no further case is started
      */
     public void run(IntPredicate enough, Consumer<T> action) {
         int threads = Runtime.getRuntime().availableProcessors();

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What an operator does to the files of a directory without subdirectories. */
+/**
+ * Lists, copies and deletes the files of a directory without subdirectories, as an operator would.
+ */
 public final class FlatDirectories {
     private FlatDirectories() {}
 

@@ -5,18 +5,18 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 
-/** Stands between a caller and an object, of which only the interface is known. */
+/** Dynamic proxy helpers that let tests intercept the calls to an interface. */
 public final class Interception {
 
     private Interception() {}
 
-    /** Returns an object of a type whose calls a handler takes. */
+    /** Returns a proxy that passes every call to {@code handler}. */
     public static <T> T of(Class<T> type, InvocationHandler handler) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /** Makes a call that was taken; it fails as it would without this. */
+    /** Forwards an intercepted call to {@code target}, and rethrows its exception unwrapped. */
     public static Object call(Object target, Method method, Object[] arguments) throws Throwable {
         try {
             return method.invoke(target, arguments);

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 
-/** Collects what the engine logs, and keeps it from the console. */
+/** Captures matching log messages of the engine and suppresses their console output. */
 public final class LoggedMessages {
 
     private LoggedMessages() {}
 
-    /** Runs a program, and returns the messages that it logs with a given text. */
+    /** Runs a program, and returns the messages it logs that contain {@code text}. */
     public static List<String> containing(String text, Runnable program) {
         List<String> messages = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger("dev.logkv");

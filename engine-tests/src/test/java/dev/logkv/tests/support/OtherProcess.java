@@ -4,8 +4,8 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 
 /**
- * Does its work between two calls of somebody else: right before one call of his to a file system
- * or to a directory, the one with the chosen number.
+ * Simulates a concurrent process deterministically: runs an action just before the nth call to a
+ * wrapped file system or its directories.
  */
 public final class OtherProcess {
 
@@ -13,20 +13,18 @@ public final class OtherProcess {
     private final Runnable work;
     private int calls;
 
-    /**
-     * @param nth counted from 1
-     */
+    /** Schedules {@code work} before call number {@code nth}, counted from 1. */
     public OtherProcess(int nth, Runnable work) {
         this.nth = nth;
         this.work = work;
     }
 
-    /** Returns whether there was such a call. */
+    /** Returns whether the nth call was reached. */
     public boolean hasRun() {
         return calls >= nth;
     }
 
-    /** Returns the file system for the one that is interrupted. */
+    /** Returns the wrapped file system, for the code that is to be interrupted. */
     public FileSystem on(FileSystem fs) {
         return wrap(FileSystem.class, fs);
     }

@@ -3,12 +3,17 @@ package dev.logkv.tests.support;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Keeps thousands of injected faults from the console; their events and figures are asserted. */
+/**
+ * Turns off the engine's logger until closed, so that injected faults do not flood the console.
+ * Tests assert their events and metrics instead.
+ */
 public final class QuietLog implements AutoCloseable {
 
     private static final Logger ENGINE = Logger.getLogger("dev.logkv");
 
-    /** Whether this one turned the log off. Others, also on other threads, leave it as it is. */
+    /**
+     * Whether this instance turned logging off. Nested or concurrent ones do not turn it back on.
+     */
     private final boolean isOutermost;
 
     public QuietLog() {

@@ -6,7 +6,7 @@ import dev.logkv.Range;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/** Opens a store to be read only, and prints what is in it. */
+/** A child program that opens a store read-only and prints its entries in hex. */
 public final class ReadingProgram {
 
     private ReadingProgram() {}

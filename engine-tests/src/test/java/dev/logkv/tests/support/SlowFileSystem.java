@@ -7,8 +7,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
 /**
- * A file system over another one, on which the sync of a table takes as long as the test lets it:
- * each waits for a permit. What is not synced yet is in the page cache of both alike.
+ * A file system wrapper that blocks each fsync of a table until the test permits it. Unsynced data
+ * is visible through both the wrapper and the underlying file system.
  */
 public final class SlowFileSystem {
 
@@ -22,16 +22,16 @@ public final class SlowFileSystem {
     }
 
     /**
-     * Makes one that does something else before a sync.
+     * Creates a wrapper that runs {@code sync} before each fsync instead of waiting for a permit.
      *
-     * @param isSlow whether that is so for a file of some name
+     * @param isSlow selects the affected files by name
      */
     public SlowFileSystem(Predicate<String> isSlow, Runnable sync) {
         this.isSlow = isSlow;
         this.sync = sync;
     }
 
-    /** Lets so many syncs of tables end, those that wait first. */
+    /** Lets this many waiting or future table syncs proceed. */
     public void permit(int syncs) {
         permits.release(syncs);
     }

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A value that proves what it is: a number, filler that follows from it, and a checksum over the
- * key and both. A value that is torn, or found under another key, is told by that.
+ * Builds and checks self-validating values: a number, filler derived from it, and a checksum over
+ * the key, number and filler. The checksum exposes a torn value or one under the wrong key.
  */
 public final class StampedValue {
 
@@ -16,9 +16,9 @@ public final class StampedValue {
     private StampedValue() {}
 
     /**
-     * Returns the value of a number under a key.
+     * Returns the value for a key and a number.
      *
-     * @param fillerBytes most of them; how many follows from the number
+     * @param fillerBytes upper bound of the filler length, which is derived from the number
      */
     public static byte[] of(byte[] key, long number, int fillerBytes) {
         int filler = fillerBytes == 0 ? 0 : (int) Math.floorMod(number * 31, (long) fillerBytes);
@@ -34,7 +34,7 @@ public final class StampedValue {
     /**
      * Returns the number in a value.
      *
-     * @throws AssertionError if it is not the value of any number under this key
+     * @throws AssertionError if the value is not valid for this key
      */
     public static long number(byte[] key, byte[] value) {
         if (value.length < STAMP_BYTES) {
@@ -48,7 +48,7 @@ public final class StampedValue {
         return bytes.getLong(0);
     }
 
-    /** Returns the number in a value that is read where it lies, byte by byte. */
+    /** Returns the number in a zero-copy value, which is read byte by byte. */
     public static long number(byte[] key, MemorySegment value) {
         byte[] copy = new byte[Math.toIntExact(value.byteSize())];
         for (int i = 0; i < copy.length; i++) {

@@ -23,15 +23,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Stores on the real disk in which everything is so small that a short run flushes and merges a
- * lot.
+ * Opens stores on the real disk with tiny segments and tables, so that a short test causes many
+ * flushes and compactions.
  */
 public final class TreeStore {
 
     private static final long SEGMENT_BYTES = 32 << 10;
     private static final long MEMORY_BYTES = 4 << 20;
 
-    /** Two runs make a merge. */
+    /** Two runs trigger a compaction. */
     public static final TreeShape SHAPE = new TreeShape(32 << 10, 2, 2, 1 << 10);
 
     private TreeStore() {}
@@ -39,13 +39,13 @@ public final class TreeStore {
     /**
      * Opens a store.
      *
-     * @param events takes what is reported
+     * @param events receives the store's events
      */
     public static LogKV open(Path directory, Queue<Event> events) {
         return open(directory, events, InstantSource.system());
     }
 
-    /** Opens a store with a wall clock of its own. */
+    /** Opens a store with the given wall clock. */
     public static LogKV open(Path directory, Queue<Event> events, InstantSource clock) {
         Environment environment =
                 new Environment(
@@ -68,7 +68,7 @@ public final class TreeStore {
         return open(directory, new ConcurrentLinkedQueue<>());
     }
 
-    /** Returns what a bucket has whose keys are numbers: these, and hashes of the values. */
+    /** Returns a map from the integer keys of a bucket to the hashes of their values. */
     public static Map<Integer, Integer> content(Bucket bucket) {
         Map<Integer, Integer> content = new TreeMap<>();
         try (Cursor cursor = bucket.scan(Range.all())) {

@@ -1,2 +1,2 @@
-/** Fixtures and child programs that the tests of several subjects share. */
+/** Fixtures and child programs that several test packages share. */
 package dev.logkv.tests.support;

@@ -22,10 +22,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a repair takes of a log whose files are not what they should be. */
+/**
+ * Tests how repair reads a log with implausible files: a huge segment number, or an oversized
+ * segment.
+ */
 class LogSalvageTest {
 
-    /** To tell of each number that is missing would take a day, and all memory. */
+    /** Reporting each missing segment number separately would exhaust time and memory. */
     @Test
     void salvage_aFileNamedForAFarNumber_isOneLossAndNotOneForEachBefore() throws IOException {
         List<Loss> losses = new ArrayList<>();

@@ -31,15 +31,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the retention of flushed log segments: holds that pin them, the size and age limits of
+ * holds, recycling, and deletion when the disk is full.
+ */
 class FinishedSegmentsTest {
 
     private static final long SEGMENT_BYTES = 4 << 10;
     private static final long HOUR_MILLIS = 3_600_000;
 
-    /** Generous: only a thread that hangs needs it. */
+    /** A generous timeout that only a hung thread reaches. */
     private static final long HANG_SECONDS = 120;
 
-    /** Longer than a file is kept to be recycled, and than it takes to see that a hold moved. */
+    /** Longer than a spare file is kept for recycling, and than it takes to notice a moved hold. */
     private static final long SOON_MILLIS = 20_000;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
@@ -47,7 +51,7 @@ class FinishedSegmentsTest {
     private SimulatedStore store = open(3);
     private LogKV db = store.db();
 
-    /** As another process would see it. */
+    /** A separate handle on the store's directory, like that of another process. */
     private final Directory directory = fs.openDirectory(SimulatedStore.PATH);
 
     private final Holds holds = new Holds(directory);
@@ -87,7 +91,7 @@ class FinishedSegmentsTest {
         return hold;
     }
 
-    /** Fills some segments, and has them in tables. */
+    /** Writes and flushes {@code count} segments, then lets background work run. */
     private void fillSegments(int count) {
         for (int i = 0; i < count; i++) {
             for (int n = 0; n < 10; n++) {
@@ -98,7 +102,7 @@ class FinishedSegmentsTest {
         store.scheduler().advance(SOON_MILLIS);
     }
 
-    /** Returns the numbers of the segments of which there are files. */
+    /** Returns the numbers of the segment files that exist. */
     private List<Long> segments() throws IOException {
         return LogFiles.of(directory).numbers();
     }
@@ -267,7 +271,7 @@ class FinishedSegmentsTest {
                 _ -> {});
     }
 
-    /** That may take long, and whoever writes needs the next file. */
+    /** A deletion can be slow, and the writer needs its next file. */
     @Test
     void takeSpare_anotherFileIsBeingDeleted_doesNotWaitForThat() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
@@ -295,7 +299,7 @@ class FinishedSegmentsTest {
         log.close();
     }
 
-    /** What is about to be free need not be taken from those who read the log. */
+    /** Held segments must not be dropped to gain space that a running deletion will free. */
     @Test
     void makeRoom_anotherFileIsBeingDeleted_waitsForItsSpace() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);

@@ -35,23 +35,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Crashes at every boundary while a hold is made, moved and dropped, and files of the log go. What
- * is found is the hold before or after the change that was under way, and all of the log that it
- * keeps.
+ * Crashes at every I/O boundary while a hold (a file that pins log segments) is created, moved and
+ * dropped and segments are deleted. Recovery must find the old or the new hold, and all of the log
+ * that it pins.
  */
 public class HoldCrashTest {
 
     private static final int IMAGES_MAX = 12;
 
-    /** The least that the crashes have to come to, so that none is lost unnoticed. */
+    /** Lower bound on the crash images checked, so that lost coverage fails the test. */
     private static final int IMAGES_MIN = 400;
 
     private static final String NAME = "reader";
 
-    /** What a crash at present may leave; null for no hold. */
+    /** The holds that a crash may leave right now; null means no hold. */
     private List<@Nullable Hold> allowed = Collections.singletonList(null);
 
-    /** By their sequence numbers, from 1 on; the last may be under way. */
+    /** The batches in sequence order, starting at 1. The last one may be in flight. */
     private final List<ReadBatch> written = new ArrayList<>();
 
     private int images;
@@ -111,7 +111,7 @@ public class HoldCrashTest {
         assertThat(held).isGreaterThan(IMAGES_MIN);
     }
 
-    /** A flush has not forced the segment, and a reader of the store still has it. */
+    /** The flush has not synced the segment, and an open cursor still references it. */
     @Test
     void powerLoss_afterAHoldOnWhatWasFlushed_keepsTheLog() throws IOException {
         SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, IMAGES_MAX));

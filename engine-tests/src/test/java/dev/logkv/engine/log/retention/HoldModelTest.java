@@ -24,8 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Holds that are made, moved and dropped at random while the log goes on and the store is opened
- * again: the files that stay are those of a model, and every hold knows what it has lost.
+ * Model test of log retention. It creates, moves and drops holds at random, between writes and
+ * reopens. The remaining segment files must match the model, and each hold must report the part of
+ * the log that it lost.
  */
 class HoldModelTest {
 
@@ -33,7 +34,7 @@ class HoldModelTest {
     private static final long SEGMENT_BYTES = 4 << 10;
     private static final long HOUR_MILLIS = 3_600_000;
 
-    /** After this every file that nobody holds is gone. All steps together take half an hour. */
+    /** Time after which every unheld file is gone. Over all steps it adds up to half an hour. */
     private static final long SETTLED_MILLIS = 21_000;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
@@ -42,10 +43,10 @@ class HoldModelTest {
     private final Holds holds = new Holds(directory);
     private SimulatedStore store = open(0);
 
-    // The model.
+    // The model's holds, by name.
     private final Map<String, Hold> made = new HashMap<>();
 
-    /** Segments that are in tables and have a file, and since when. */
+    /** The flush time of each flushed segment whose file still exists, by segment number. */
     private final TreeMap<Long, Long> finished = new TreeMap<>();
 
     private long logBegin = 1;
@@ -150,7 +151,7 @@ class HoldModelTest {
         finished.keySet().retainAll(wanted);
     }
 
-    /** Returns how many holds have lost something. */
+    /** Checks the gap that each hold reports; returns how many holds have one. */
     private int checkGaps(NavigableSet<Long> present) throws IOException {
         int lost = 0;
         for (Hold hold : made.values()) {

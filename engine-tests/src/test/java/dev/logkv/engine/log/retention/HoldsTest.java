@@ -26,11 +26,15 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the files that store holds, which pin log segments for a consumer: the golden format, name
+ * escaping, corruption and failed updates.
+ */
 class HoldsTest {
 
     private static final String GOLDEN = "/golden/hold-v1.hold";
 
-    /** Of the golden file, which never changes after a release. */
+    /** The content of the golden file, which never changes after a release. */
     private static final Hold HOLD =
             new Hold(
                     "Nightly backup",

@@ -24,9 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Reads the log of a store while random batches are written to it, segments are flushed and
- * recycled, power is lost and the store is opened again. Every batch comes once, in order, and none
- * that could still be lost.
+ * Model test of log tailing during random writes, flushes, segment recycling, power loss and
+ * reopens. The reader must return every batch once, in order, and only after it is durable.
  */
 public class BatchReaderModelTest {
 
@@ -37,7 +36,7 @@ public class BatchReaderModelTest {
     private final List<ReadBatch> written = new ArrayList<>();
     private final List<ReadBatch> read = new ArrayList<>();
 
-    /** What the test has met, so that none of it is missing unnoticed. */
+    /** Counts of the scenarios exercised, so that lost coverage fails the test. */
     private int powerLosses;
 
     private int reopenings;
@@ -83,7 +82,9 @@ public class BatchReaderModelTest {
         return BatchReader.open(LogFiles.of(directory), hold.storeId(), hold.from());
     }
 
-    /** Goes on with one reader until it is closed, or power is lost. */
+    /**
+     * Runs random steps with one reader until the last step or a power loss; returns the next step.
+     */
     private int readFor(SplittableRandom random, int from) throws IOException {
         try (Directory directory = fs.openDirectory(SimulatedStore.PATH);
                 BatchReader reader = reader(directory)) {
@@ -144,7 +145,9 @@ public class BatchReaderModelTest {
         written.add(new ReadBatch(sequence, operations));
     }
 
-    /** What was read must be there after it, and what is there must be read. */
+    /**
+     * Every batch that was read must survive, and every surviving batch must be read eventually.
+     */
     private void losePower(int seed) throws IOException {
         SimulatedFileSystem left =
                 fs.boundary("power").powerLoss().openCrashable(CrashOptions.of(seed, 3));
@@ -165,7 +168,7 @@ public class BatchReaderModelTest {
         assertThat(read).isEqualTo(written.subList(0, read.size()));
     }
 
-    /** What comes after the hold's place will be read again. */
+    /** Forgets the batches from the hold's position on, since they will be read again. */
     private void forgetUnheld() throws IOException {
         try (Directory directory = fs.openDirectory(SimulatedStore.PATH)) {
             Hold hold = Objects.requireNonNull(new Holds(directory).read(HOLD));

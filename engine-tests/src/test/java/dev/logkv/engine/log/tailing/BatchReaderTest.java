@@ -36,6 +36,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests log tailing with {@link BatchReader}: only durable, complete batches are returned, and
+ * corruption and deleted segments are reported.
+ */
 class BatchReaderTest {
 
     private static final LogPosition BEGINNING = LogPosition.at(LogAnchor.FIRST);
@@ -57,14 +61,14 @@ class BatchReaderTest {
                 .db();
     }
 
-    /** Puts some small values, each in a batch of its own. */
+    /** Puts {@code count} small values, one per batch. */
     private static void put(LogKV db, int count, Durability durability) {
         for (int i = 0; i < count; i++) {
             db.put(new byte[] {(byte) i}, new byte[20], durability);
         }
     }
 
-    /** Writes a log of several segments, of which all stay. */
+    /** Writes a log of several segments, with a hold that retains them all. */
     private void writeLog(int count, Durability durability) throws IOException {
         try (LogKV db = open()) {
             new Holds(directory).put(StoreAccess.holdOnLog(db, "all"));
@@ -109,7 +113,9 @@ class BatchReaderTest {
         }
     }
 
-    /** Every state that a writer may leave of a record: bytes may come in any order. */
+    /**
+     * A reader may see a record's bytes in any order, so they are written forwards and backwards.
+     */
     @Test
     void next_recordHalfWritten_isNotThereYet() throws IOException {
         try (LogKV db = open()) {
@@ -141,9 +147,7 @@ class BatchReaderTest {
         }
     }
 
-    /**
-     * The writer may be as slow as the reader, and then go on while that looks for later records.
-     */
+    /** The writer stalls mid-record, then resumes while the reader searches for later records. */
     @Test
     void next_recordHalfWrittenTwice_isNoDamage() throws IOException {
         Options options = Options.builder().segmentBytes(4L * SegmentImage.PIECE_BYTES).build();
@@ -155,7 +159,7 @@ class BatchReaderTest {
             }
         }
         byte[] whole = content(2);
-        int written = 300 << 10; // the second record of four
+        int written = 300 << 10; // inside the second of four records
         overwrite(2, written, new byte[whole.length - written]);
         boolean[] goesOn = {false};
         LogFiles busy =
@@ -204,7 +208,7 @@ class BatchReaderTest {
                         .isThrownBy(
                                 () -> {
                                     ReadBatch.all(reader);
-                                    ReadBatch.all(reader); // it may have been half written
+                                    ReadBatch.all(reader); // the first read assumes a partial write
                                 })
                         .matches(e -> e.file().equals(SegmentFiles.name(segment)))
                         .matches(e -> e.offset() == SegmentHeader.BYTES);
@@ -271,7 +275,7 @@ class BatchReaderTest {
                 .isEqualTo(LogPosition.at(next));
     }
 
-    /** A backup has files of other names, each as long as its records. */
+    /** A backup stores segments under other names, truncated after their last record. */
     @Test
     void next_overFilesCutAfterTheirRecords_readsAll() throws IOException {
         Directory backup = fs.openDirectory(Path.of("/backup"));

@@ -25,7 +25,10 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads the log on a real device while several threads write to it. */
+/**
+ * Tails the log on a real disk while several threads write. Each thread's batches must arrive once
+ * and in order.
+ */
 class BatchReaderThreadsTest {
 
     private static final int WRITERS = 3;
@@ -72,7 +75,10 @@ class BatchReaderThreadsTest {
         }
     }
 
-    /** Ends when all is read: within a second of the last write, all of it is durable. */
+    /**
+     * Reads all batches. This terminates because they are durable within a second of the last
+     * write.
+     */
     private static void read(BatchReader reader, Holds holds) throws IOException {
         int[] next = new int[WRITERS];
         Operation operation = new Operation();

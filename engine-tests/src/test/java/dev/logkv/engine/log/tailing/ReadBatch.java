@@ -8,10 +8,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A batch as a {@link BatchReader} gives it out, copied.
+ * A comparable copy of a batch that a {@link BatchReader} returned.
  *
  * @param firstSequence sequence number of its first operation
- * @param operations each as kind, key and value in words
+ * @param operations the kind, key and value of each operation, as text
  */
 public record ReadBatch(long firstSequence, List<String> operations) {
 
@@ -46,7 +46,7 @@ public record ReadBatch(long firstSequence, List<String> operations) {
         return kind + " " + hex.formatHex(key) + " " + hex.formatHex(value);
     }
 
-    /** Returns all batches that there are now. */
+    /** Returns all batches that are currently available. */
     public static List<ReadBatch> all(BatchReader reader) throws IOException {
         List<ReadBatch> batches = new ArrayList<>();
         while (reader.next()) {
