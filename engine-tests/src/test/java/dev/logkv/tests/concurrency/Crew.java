@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that each do one thing again and again: the writers so often, or so long, and the others
- * until no writer is left. The first failure ends all.
+ * Runs a stress test on several threads, each of which repeats one step. Writer threads run for a
+ * fixed number of steps or a fixed time; the other threads run until all writers have finished. The
+ * first failure stops every thread.
  */
 final class Crew {
 
@@ -27,7 +28,9 @@ final class Crew {
     private long deadlineNanos;
 
     /**
-     * @param operations what a writer does, when {@code seconds} is 0
+     * Creates a crew without threads.
+     *
+     * @param operations the number of steps per writer, if {@code seconds} is 0
      */
     Crew(long seed, int operations, long seconds) {
         this.seed = seed;
@@ -35,7 +38,7 @@ final class Crew {
         this.seconds = seconds;
     }
 
-    /** Adds a thread that decides how long the others go on. */
+    /** Adds a writer thread. The other threads run until all writers have finished. */
     void writer(String name, Consumer<SplittableRandom> step) {
         writers.incrementAndGet();
         add(
@@ -51,7 +54,9 @@ final class Crew {
                 });
     }
 
-    /** Adds a thread that goes on while there are writers, and does one step at least. */
+    /**
+     * Adds a thread that runs its step at least once, and repeats it while any writer is running.
+     */
     void other(String name, Consumer<SplittableRandom> step) {
         add(
                 name,
@@ -82,7 +87,7 @@ final class Crew {
                                 }));
     }
 
-    /** Runs all of them to their end, and fails with what was wrong. */
+    /** Runs all threads to completion. Throws the first failure, with the others suppressed. */
     void run() throws InterruptedException {
         deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         threads.forEach(Thread::start);

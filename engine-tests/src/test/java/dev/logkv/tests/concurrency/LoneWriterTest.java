@@ -13,7 +13,10 @@ import dev.logkv.testkit.VirtualClock;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Durable writes of somebody beside whom nobody writes: he brings them to the device himself. */
+/**
+ * Tests the fast path for a single writer: without concurrent writers, a {@code SYNC} write syncs
+ * the log on the calling thread, and survives a power loss.
+ */
 class LoneWriterTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, 3));
@@ -21,7 +24,7 @@ class LoneWriterTest {
             SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock());
     private final LogKV db = store.db();
 
-    /** Each time somebody is woken costs a part of what a fast device takes. */
+    /** Waking another thread adds noticeable latency to a sync on a fast disk. */
     @Test
     void put_durable_needsNoOtherThread() {
         put(0, Durability.SYNC);
@@ -48,7 +51,10 @@ class LoneWriterTest {
         assertSurvives(2);
     }
 
-    /** What says after a second how far the log is durable is not durable itself. */
+    /**
+     * After a second the store appends a mark with the log's durable position. The mark itself is
+     * not synced.
+     */
     @Test
     void put_durableAfterAMark_survives() {
         put(0, Durability.SYNC);
@@ -59,7 +65,7 @@ class LoneWriterTest {
         assertSurvives(1);
     }
 
-    /** Records that begin in one page and end in the next one go another way. */
+    /** Records that cross a page boundary take a different code path. */
     @Test
     void put_durableOverPages_survives() {
         for (int i = 0; i < 100; i++) {

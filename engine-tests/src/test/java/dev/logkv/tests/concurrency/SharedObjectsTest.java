@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Batches, loads, transactions, cursors and iterators that several threads use. */
+/**
+ * Tests batches, bulk loads, transactions, cursors and iterators that several threads share.
+ * Concurrent use must either work correctly or fail with an exception.
+ */
 class SharedObjectsTest {
 
     private static final int THREADS = 4;

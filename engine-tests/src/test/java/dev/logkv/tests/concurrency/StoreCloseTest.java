@@ -32,16 +32,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store that is closed while everything is going on. */
+/**
+ * Tests closing a store while platform and virtual threads read and write it. Every thread must end
+ * with "the store is closed", and none may hang.
+ */
 class StoreCloseTest {
 
     private static final int CYCLES = Integer.getInteger("logkv.close.cycles", Effort.of(20, 50));
     private static final int KEYS = 64;
 
-    /** Generous: only a thread that hangs needs it. */
+    /** A generous timeout that only a hung thread reaches. */
     private static final long HANG_SECONDS = 120;
 
-    /** What one thread does again and again until the store is closed. */
+    /** An operation that one thread repeats until the store is closed. */
     private interface Load {
         void run(LogKV store, byte[] key);
     }
@@ -56,7 +59,7 @@ class StoreCloseTest {
                     (store, key) -> store.sync(),
                     (store, key) -> store.stats());
 
-    /** What never blocks: virtual threads of that kind keep all others from running. */
+    /** Operations that never block. On virtual threads they starve all other virtual threads. */
     private static final List<Load> COMPUTING =
             List.of(
                     (store, key) -> store.get(key),
@@ -64,7 +67,7 @@ class StoreCloseTest {
                     StoreCloseTest::scan,
                     StoreCloseTest::readSnapshot);
 
-    /** As many as carry virtual threads, at least. */
+    /** At least the number of carrier threads. */
     private static final int COMPUTING_THREADS =
             Math.max(COMPUTING.size(), Runtime.getRuntime().availableProcessors());
 
@@ -85,13 +88,13 @@ class StoreCloseTest {
         }
     }
 
-    /** The system is in the mapping then, which cannot be closed. */
+    /** The kernel is reading the memory mapping during the write, so close cannot unmap it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void close_valueIsWrittenInPlaceToAChannel_leavesItToThatThread(
             boolean isInTable, @TempDir Path directory) throws IOException, InterruptedException {
         byte[] key = key(1);
-        byte[] value = new byte[1 << 20]; // more than a pipe takes
+        byte[] value = new byte[1 << 20]; // larger than a pipe's buffer
         Arrays.fill(value, (byte) 7);
         Options options = Options.builder().valueSeparationBytes(0).build();
         LogKV store = LogKV.open(directory, options);
@@ -176,7 +179,7 @@ class StoreCloseTest {
         } catch (Throwable t) {
             ends.add(t);
         } finally {
-            done.release(1 << 20); // so that nobody waits for one that has ended
+            done.release(1 << 20); // unblocks the test thread
             ended.countDown();
         }
     }

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Many threads on one store, on the real disk: what they read must be what one moment looked like.
- * Bounded by how much they do, never by time.
+ * Tests snapshot consistency, monotonic reads and group commit with many threads on one store on
+ * the real disk. Each test runs a fixed number of operations and has no time limit.
  */
 class StoreConcurrencyTest {
 
@@ -54,7 +54,7 @@ class StoreConcurrencyTest {
     private static final int SYNC_TRANSFERS = 200;
     private static final int SUMS = 3_000;
 
-    /** A scan walks over every version of these few keys, so only every so many sums are scans. */
+    /** Only one sum in this many uses a scan, because a scan visits every version of the keys. */
     private static final int SUMS_PER_SCAN = 50;
 
     private static final int COUNTERS = 4;
@@ -66,7 +66,7 @@ class StoreConcurrencyTest {
 
     @TempDir Path directory;
 
-    /** Every batch takes from one bucket what it gives to the other. */
+    /** Each batch moves amounts from one bucket to the other, so the total is constant. */
     @ParameterizedTest
     @EnumSource
     void transfers_besideReaders_everyViewSumsToTheSame(Threads threads) throws Exception {
@@ -95,7 +95,7 @@ class StoreConcurrencyTest {
         }
     }
 
-    /** Each account has one writer, so that it may read the balance before it writes. */
+    /** Each account has a single writer, so read-modify-write is safe. */
     private static @Nullable Void transfer(
             LogKV store, Bucket left, Bucket right, int writer, boolean sync) {
         SplittableRandom random = new SplittableRandom(writer);
@@ -161,7 +161,10 @@ class StoreConcurrencyTest {
         return sum;
     }
 
-    /** A writer reads what it wrote; a reader never sees less than was acknowledged or seen. */
+    /**
+     * A writer reads its own writes. A reader never sees a value older than one that was
+     * acknowledged or that it saw before.
+     */
     @ParameterizedTest
     @EnumSource
     void counters_besideReaders_neverGoBack(Threads threads) throws Exception {
@@ -197,7 +200,7 @@ class StoreConcurrencyTest {
 
     private static @Nullable Void watch(LogKV store, AtomicLongArray acknowledged, boolean byScan) {
         long[] seen = new long[COUNTERS];
-        // A fixed number: whoever spins until others are done keeps virtual ones from running.
+        // A fixed count: spinning until the writers finish would starve virtual threads.
         for (int turn = 0; turn < LOOKS; turn++) {
             for (int i = 0; i < COUNTERS; i++) {
                 long least = Math.max(seen[i], acknowledged.get(i));
@@ -278,7 +281,7 @@ class StoreConcurrencyTest {
         return ByteBuffer.wrap(value).getLong();
     }
 
-    /** The number many times over, so that a torn value shows. */
+    /** Encodes the number repeatedly, so that a torn value is detected. */
     private static byte[] counter(long value) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + (int) (value % 12)));
         while (bytes.hasRemaining()) {

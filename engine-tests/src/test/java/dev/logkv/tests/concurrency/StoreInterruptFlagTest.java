@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Threads that nobody interrupts, reading large values while the tables that these lie in are
- * replaced: a mapping that is closed under a reader would set his interrupt flag.
+ * Tests that reads never set the thread's interrupt flag. Threads read large values while
+ * compactions replace the tables; closing a memory mapping that a reader is using would set its
+ * flag.
  */
 class StoreInterruptFlagTest {
 

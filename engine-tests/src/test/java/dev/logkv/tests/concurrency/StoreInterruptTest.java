@@ -19,7 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callers that are interrupted all the time, on the real disk. */
+/**
+ * Tests a store on the real disk whose callers are interrupted constantly. Calls must succeed,
+ * preserve the interrupt flag and lose no data.
+ */
 class StoreInterruptTest {
 
     private static final int WRITERS = 4;
@@ -37,7 +40,7 @@ class StoreInterruptTest {
         storm(Thread.ofPlatform().factory(), WRITERS);
     }
 
-    /** Who is alone brings his writes to the device himself. */
+    /** A single writer syncs the log on its own thread. */
     @Test
     void interruptStorm_onOneThread_closesAndLosesNothing() throws InterruptedException {
         storm(Thread.ofPlatform().factory(), 1);
@@ -86,7 +89,7 @@ class StoreInterruptTest {
     private static void write(LogKV store, int writer) {
         for (int n = 0; n < WRITES; n++) {
             byte[] key = key(writer, n);
-            // Set before each call, and so it has to be after each.
+            // The flag is set before each call and must still be set after it.
             Thread.currentThread().interrupt();
             store.put(key, new byte[100], n % 5 == 0 ? Durability.SYNC : Durability.BUFFERED);
             assertFlagIsKept();

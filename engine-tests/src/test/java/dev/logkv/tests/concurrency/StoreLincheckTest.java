@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Short random programs on three threads, each result of which must be explained by some order of
- * the operations, while the tables under them are flushed and merged.
+ * Checks linearizability with Lincheck: short random programs run on three threads, concurrently
+ * with flushes and compactions.
  *
- * <p>Stress mode: the threads run freely, on one store, each program on keys of its own. Model
- * checking, which decides at each access to shared memory who goes on, sees nothing of what lies
- * outside the heap, and cannot hold the store's own threads.
+ * <p>The test uses stress mode, with one shared store and separate keys for each program.
+ * Lincheck's model checker cannot be used, because it neither sees off-heap memory nor controls the
+ * store's background threads.
  *
- * <p>{@code logkv.lincheck.programs} is how many there are.
+ * <p>{@code logkv.lincheck.programs} sets the number of programs.
  */
 @Param(name = "key", gen = IntGen.class, conf = "0:3")
 @Param(name = "value", gen = IntGen.class, conf = "1:9")
@@ -120,7 +120,7 @@ public class StoreLincheckTest {
         store().write(batch -> batch.put(key(key), bytes).put(key(key + 1), bytes));
     }
 
-    /** Puts the sum of two values in place of both. */
+    /** Replaces two values with their sum, in one transaction. */
     @Operation
     public int join(@Param(name = "key") int key, @Param(name = "key") int other) {
         return store().transact(
@@ -133,7 +133,7 @@ public class StoreLincheckTest {
                         });
     }
 
-    /** Returns how many entries there are, and makes it one more. */
+    /** Counts the entries and adds one more, in one transaction. Returns the count. */
     @Operation
     public int append(@Param(name = "value") int value) {
         return store().transact(
@@ -175,7 +175,7 @@ public class StoreLincheckTest {
         return text.toString();
     }
 
-    /** One in nine: each of them takes as long as hundreds of the others. */
+    /** Flushes or compacts. Both take hundreds of times as long as the other operations. */
     @Operation
     public void tidyUp(@Param(name = "key") int choice) {
         if (choice == 0) {
@@ -193,7 +193,7 @@ public class StoreLincheckTest {
         return ByteBuffer.allocate(Integer.BYTES + 1).putInt(instance).put((byte) key).array();
     }
 
-    /** What the operations mean. */
+    /** The sequential specification: the same operations on a sorted map. */
     public static final class Sorted {
 
         private final TreeMap<Integer, Integer> entries = new TreeMap<>();

@@ -27,19 +27,22 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store with tables that is closed while it flushes, merges, and is read. */
+/**
+ * Tests closing a store during flushes, compactions and table reads. Calls that overlap or follow
+ * the close must fail with "the store is closed", and none may hang.
+ */
 class StoreTreeCloseTest {
 
     private static final int CYCLES = Integer.getInteger("logkv.close.cycles", Effort.of(8, 20));
     private static final long SEED = Long.getLong("logkv.close.seed", 1);
     private static final int KEYS = 2_000;
 
-    /** Generous: only a thread that hangs needs it. */
+    /** A generous timeout that only a hung thread reaches. */
     private static final long HANG_SECONDS = 120;
 
     private static final int SLOW_EACH = 50;
 
-    /** What one thread does again and again until the store is closed. */
+    /** An operation that one thread repeats until the store is closed. */
     private interface Load {
         void run(LogKV store, SplittableRandom random);
     }
@@ -114,7 +117,7 @@ class StoreTreeCloseTest {
         } catch (Throwable t) {
             ends.add(t);
         } finally {
-            done.release(1 << 20); // so that nobody waits for one that has ended
+            done.release(1 << 20); // unblocks the test thread
             ended.countDown();
         }
     }

@@ -26,16 +26,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Readers and writers on real threads and the real disk, while flushes and merges replace what they
- * read. Bounded by how much the writers do, or by {@code logkv.concurrency.seconds}; {@code
- * logkv.concurrency.seed} decides what.
+ * Tests that reads are consistent and monotonic while flushes and compactions replace the memtables
+ * and tables being read. Uses real threads and the real disk.
+ *
+ * <p>The writers run a fixed number of operations, or for {@code logkv.concurrency.seconds} if that
+ * is set. {@code logkv.concurrency.seed} seeds the operations.
  */
 class StoreTreeConcurrencyTest {
 
     private static final long SECONDS = Long.getLong("logkv.concurrency.seconds", 0);
     private static final long SEED = Long.getLong("logkv.concurrency.seed", 1);
 
-    /** Of each writer, in a run that is not bounded by time. */
+    /** Operations per writer, in a run without a time limit. */
     private static final int OPERATIONS = Effort.of(4_000, 10_000);
 
     private static final int WRITERS = 2;
@@ -83,9 +85,7 @@ class StoreTreeConcurrencyTest {
         }
     }
 
-    /**
-     * While the writers go on: whatever was overwritten, deleted or dropped stays in the snapshot.
-     */
+    /** Checks that a snapshot is unaffected by concurrent overwrites, deletes and flushes. */
     private static void hold(LogKV store, TreeLedger ledger, SplittableRandom random) {
         try (Snapshot snapshot = store.snapshot();
                 Cursor late = snapshot.scan(Range.all())) {

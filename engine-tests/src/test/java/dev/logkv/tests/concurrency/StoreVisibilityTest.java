@@ -27,15 +27,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** When a write shows, and when it counts. */
+/**
+ * Tests that a batch is invisible until all of it is in the memtable, and that the sync metrics
+ * count only successful syncs and durable writes.
+ */
 class StoreVisibilityTest {
 
-    /** More than the index of a new segment expects, so that it has to grow. */
+    /** Exceeds the initial capacity of a memtable, so that the memtable must grow. */
     private static final int BATCH = 10_000;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
 
-    /** Looks at the store while the index grows, which is in the middle of a batch. */
+    /** Runs whenever the memtable allocates memory, which happens in the middle of a batch. */
     private Runnable look = () -> {};
 
     private LogKV open() {

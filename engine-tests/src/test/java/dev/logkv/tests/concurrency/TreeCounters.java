@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys in the default bucket whose versions only grow. Every seventh version is a delete, by a
- * delete or by a range deletion over a whole block of keys. So each answer, absence too, tells
- * between which versions the key was seen, and a reader knows which were acknowledged before it
- * asked.
+ * A concurrent workload that checks that reads are monotonic. Each key in the default bucket has a
+ * version number that only increases. Every seventh version is a deletion, either of the key or of
+ * its whole block of keys. Every read, even of an absent key, therefore bounds the version it saw,
+ * which must be no older than the last one acknowledged before the read.
  */
 final class TreeCounters {
 
@@ -42,7 +42,7 @@ final class TreeCounters {
         this.writers = writers;
     }
 
-    /** Takes one key, or a block of them, to a later version. Each block has one writer. */
+    /** Advances one key, or a block of keys, to a later version. Each block has a single writer. */
     void advance(int writer, SplittableRandom random) {
         int block = random.nextInt(BLOCKS / writers) * writers + writer;
         int first = block * BLOCK_KEYS;
@@ -92,7 +92,7 @@ final class TreeCounters {
         }
     }
 
-    /** What one reader has seen; it must never see less again. */
+    /** A reader that remembers the latest version it saw of each key, and fails on an older one. */
     final class Reader {
 
         private final long[] seen = new long[KEYS];
@@ -147,7 +147,7 @@ final class TreeCounters {
         }
     }
 
-    /** Everything that a snapshot shows now, for {@link #checkUnchanged}. */
+    /** Returns the version of every key in a snapshot, for {@link #checkUnchanged}. */
     static Map<Integer, Long> contents(Snapshot snapshot) {
         Map<Integer, Long> contents = new HashMap<>();
         try (Cursor cursor = snapshot.scan(Range.all())) {
@@ -159,7 +159,7 @@ final class TreeCounters {
         return contents;
     }
 
-    /** The snapshot shows what it showed before, however it is asked. */
+    /** Checks that gets and scans in both directions still return a snapshot's earlier contents. */
     static void checkUnchanged(
             Bucket bucket, Snapshot snapshot, Map<Integer, Long> before, SplittableRandom random) {
         for (int i = 0; i < 100; i++) {
@@ -181,7 +181,7 @@ final class TreeCounters {
         assertThat(contents(snapshot)).isEqualTo(before);
     }
 
-    /** Every key has its last version. When nobody writes. */
+    /** Checks that every key has its last acknowledged version. No writer may be running. */
     void checkAll(LogKV opened) {
         Map<Integer, Long> expected = new HashMap<>();
         for (int number = 0; number < KEYS; number++) {

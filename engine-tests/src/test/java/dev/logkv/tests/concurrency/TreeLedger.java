@@ -17,8 +17,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts in one bucket between which batches move amounts: whatever sees the bucket as it was at
- * one moment finds the same sum. An account without money has no entry, so deletes take part.
+ * A concurrent bank-transfer workload that checks point-in-time consistency. Batches move amounts
+ * between accounts in one bucket, so every consistent read finds the same total. Empty accounts are
+ * deleted, which also exercises tombstones.
  */
 final class TreeLedger {
 
@@ -54,7 +55,7 @@ final class TreeLedger {
                     for (int i = random.nextInt(1, 4); i > 0; i--) {
                         int from = account(writer, random);
                         int to = account(writer, random);
-                        // Everything, now and then, so that the account's entry goes.
+                        // Sometimes empty the account, so that its entry is deleted.
                         long amount =
                                 random.nextInt(4) == 0
                                         ? balances[from]
@@ -76,7 +77,7 @@ final class TreeLedger {
         return random.nextInt(ACCOUNTS / writers) * writers + writer;
     }
 
-    /** Looks at all accounts in one of the ways in which the store shows one moment. */
+    /** Checks the total with a randomly chosen kind of consistent read. */
     void check(SplittableRandom random) {
         switch (random.nextInt(6)) {
             case 0 -> assertThat(sum(bucket.getAll(keys()))).isEqualTo(SUM);
@@ -91,7 +92,7 @@ final class TreeLedger {
         }
     }
 
-    /** Looks at all accounts through a snapshot, in every way. */
+    /** Checks the total with every kind of read on a snapshot. */
     void check(Snapshot snapshot) {
         assertThat(sum(snapshot.getAll(bucket, keys()))).isEqualTo(SUM);
         assertThat(sum(snapshot.scan(bucket, Range.all()), false)).isEqualTo(SUM);
@@ -106,7 +107,7 @@ final class TreeLedger {
         assertThat(sum).isEqualTo(SUM);
     }
 
-    /** Others flush and merge while the cursor is somewhere in the middle. */
+    /** Checks the total with a cursor that pauses for a flush in the middle of its scan. */
     private void checkSlowCursor(SplittableRandom random) {
         int stop = random.nextInt(ACCOUNTS / 2);
         long sum = 0;
@@ -147,7 +148,7 @@ final class TreeLedger {
         return sum;
     }
 
-    /** Every account has what its writer last gave it. When nobody writes. */
+    /** Checks that every account has its last written balance. No writer may be running. */
     void checkBalances(LogKV opened) {
         Bucket found = opened.bucket("ledger");
         for (int account = 0; account < ACCOUNTS; account++) {

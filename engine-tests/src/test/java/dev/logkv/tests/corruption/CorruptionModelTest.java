@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Mixes bit flips with writes, loads, deletions, snapshots, compactions and restarts. Writes always
- * succeed. A read gives the model's answer, or fails within a range that the stats report.
+ * A randomized model test that mixes bit flips with writes, bulk loads, deletions, snapshots,
+ * compactions and restarts. Writes must always succeed. A read must match the model, or fail within
+ * a range that the stats report as corrupt.
  */
 class CorruptionModelTest {
 

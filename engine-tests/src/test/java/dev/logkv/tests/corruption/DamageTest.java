@@ -30,9 +30,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damages every place of small stores and opens them. Damage in front of a point that some
- * undamaged record knew to be durable is refused; other damage is cut off; what lies where nothing
- * was written changes nothing. Never is anything read that was not written.
+ * Tests recovery from log corruption by corrupting small stores at many offsets and opening them.
+ *
+ * <p>If an intact record (a witness) proves that the corrupt bytes were durable, open must fail.
+ * Otherwise recovery truncates them as a torn tail. Corruption in unwritten space has no effect. A
+ * read never returns data that was not written.
  */
 public class DamageTest {
 
@@ -49,7 +51,7 @@ public class DamageTest {
                     .freeSpaceFloor(0)
                     .build();
 
-    /** How many damaged stores all tests together open at least; 0 where not all of them run. */
+    /** The minimum number of corrupt stores that the class must open; 0 if only some tests run. */
     private static final long OPENED_MIN = Long.getLong("logkv.damage.log", 0);
 
     private static final long OPENED_BEFORE = DamagedStore.openedSoFar();
@@ -166,7 +168,7 @@ public class DamageTest {
         }
     }
 
-    /** Nothing is left there that could fail a checksum: only what lies behind tells. */
+    /** A zeroed record fails no checksum, so only later records can reveal the loss. */
     @Test
     public void open_anyRecordZeroed_isRefusedOrCutAsTheWitnessesSay() throws IOException {
         int refused = 0;
@@ -184,7 +186,10 @@ public class DamageTest {
         assertThat(refused).isGreaterThan(zeroed / 2).isLessThan(zeroed);
     }
 
-    /** Opens with a damaged file, and returns the point, or -1 if it was refused as it should. */
+    /**
+     * Opens the store with a corrupt file and checks the outcome. Returns the recovered point in
+     * the history, or -1 if open failed as expected.
+     */
     private static int check(DamagedStore store, String name, byte[] damaged, int from, int to)
             throws IOException {
         Expected expected = expected(store, name, damaged, from, to);
@@ -211,8 +216,10 @@ public class DamageTest {
     }
 
     /**
-     * @param damaged the first part that is damaged, or null
-     * @param point at which the store comes up if it is not refused
+     * The expected outcome of opening a corrupt store.
+     *
+     * @param damaged the first corrupt header or record, or null
+     * @param point the point in the history that the store recovers to, unless open fails
      */
     private record Expected(LogLayout.@Nullable Part damaged, boolean isRefused, int point) {}
 
@@ -293,7 +300,7 @@ public class DamageTest {
         }
     }
 
-    /** Nothing in the log tells that there was a newer segment than the newest. */
+    /** The log does not record that a later segment existed, so its loss is undetectable. */
     @Test
     void open_newestSegmentMissing_comesUpBeforeIt() throws IOException {
         for (DamagedStore store : List.of(bufferedBehind(), closed())) {
@@ -354,7 +361,7 @@ public class DamageTest {
         actions.add(put("durable", 300, SYNC));
         actions.add(put("torn", 300, BUFFERED));
         actions.add(StoreAction.write(Change.put("copies", copies.toString()), BUFFERED));
-        // The same seed: the same store id, so only the place tells the copies from records.
+        // Same seed, same store id: only their position distinguishes the copies from records.
         DamagedStore store = DamagedStore.after(1, large, actions, false);
         String name = store.logs().firstKey();
         LogLayout.Part torn = store.parts.get(2);

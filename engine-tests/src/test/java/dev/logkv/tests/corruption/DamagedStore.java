@@ -50,35 +50,38 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a small store, to be damaged, with all that is known of them: the history, and where
- * each record lies.
+ * A fixture for corruption tests: the files of a small store, its write history and the location of
+ * each log record. Tests modify a copy of the files and then open, verify, repair or compact it on
+ * a simulated file system.
+ *
+ * <p>A point is a position in the history, counted in writes.
  */
 public final class DamagedStore {
 
     private static final long SEED = 5;
 
-    /** How many damaged stores were opened by all tests of this process. */
+    /** The number of corrupt stores that all tests in this JVM have opened. */
     private static final LongAdder OPENED = new LongAdder();
 
-    /** What became of an open. */
+    /** The outcome of opening a store. */
     sealed interface Outcome {}
 
-    /** It was refused; nothing was changed. */
+    /** Open failed and changed no file. */
     record Refused(LogKVException reason) implements Outcome {}
 
-    /** It came up at a point of the history, with what belongs there. */
+    /** The store recovered to a point in the history, with the correct contents. */
     record Opened(int point) implements Outcome {}
 
     /**
-     * It came up at a point of the history, and found corruption. What it could read, perhaps
-     * everything after correcting a bit, was right.
+     * The store recovered to a point in the history, and then detected corruption. All data that it
+     * returned was correct; after a single-bit correction, that may be all of its data.
      */
     record Unreadable(LogKVException.Corruption reason, int point) implements Outcome {}
 
     final SortedMap<String, byte[]> files;
     final History history;
 
-    /** The point that was promised to survive a loss of power. */
+    /** The last point that is guaranteed to survive a power loss. */
     final int durable;
 
     final List<LogLayout.Part> parts;
@@ -102,8 +105,8 @@ public final class DamagedStore {
     }
 
     /**
-     * Returns what is left of a store when the process dies after some actions, if nothing of it
-     * can be flushed: all is in the log.
+     * Runs actions, kills the process and returns the store's files. Flushes are made to fail, so
+     * all data is in the log.
      */
     static DamagedStore after(long seed, Options options, List<StoreAction> actions, boolean close)
             throws IOException {
@@ -111,7 +114,7 @@ public final class DamagedStore {
         return after(seed, options, shape, actions, close, ".*\\.table.*");
     }
 
-    /** Returns what is left of a store with tables when the process dies after some actions. */
+    /** Runs actions with flushes enabled, kills the process and returns the store's files. */
     static DamagedStore withTables(
             long seed, Options options, TreeShape shape, List<StoreAction> actions)
             throws IOException {
@@ -119,7 +122,9 @@ public final class DamagedStore {
     }
 
     /**
-     * @param impossible names of files that cannot be created
+     * Runs actions, kills the process and returns the store's files.
+     *
+     * @param impossible a regular expression for the names of files whose creation fails
      */
     private static DamagedStore after(
             long seed,
@@ -155,19 +160,19 @@ public final class DamagedStore {
             driver.close();
             try (SimulatedFileSystem left = image.open()) {
                 SortedMap<String, byte[]> files = filesOf(left);
-                // It holds nothing, and is gone when the store is opened.
+                // A recycled segment has no data, and open deletes it.
                 files.values().removeIf(LogLayout::isRecycled);
                 return new DamagedStore(files, history, durable, options, shape);
             }
         }
     }
 
-    /** Returns how many damaged stores were opened so far. */
+    /** Returns the number of corrupt stores opened so far. */
     static long openedSoFar() {
         return OPENED.sum();
     }
 
-    /** Returns where the records of a segment end; 0 of one that was not used yet. */
+    /** Returns the offset at which a segment's records end, or 0 for an unused segment. */
     int endOfRecords(String segment) {
         return parts.stream()
                 .filter(part -> part.file().equals(segment))
@@ -176,7 +181,7 @@ public final class DamagedStore {
                 .orElse(0);
     }
 
-    /** Returns where the last record of a segment begins. */
+    /** Returns the offset of a segment's last record. */
     int startOfLastRecord(String segment) {
         return parts.stream()
                 .filter(part -> part.file().equals(segment))
@@ -185,14 +190,14 @@ public final class DamagedStore {
                 .orElse(0);
     }
 
-    /** Returns the segments of the log. */
+    /** Returns the log segments. */
     SortedMap<String, byte[]> logs() {
         return filesThat(name -> SegmentFiles.number(name).isPresent());
     }
 
     /**
-     * Returns the names of the segments that only hold values for tables, of a store that has
-     * flushed all but what is in its last segment of the log.
+     * Returns the names of the value segments. The store must have flushed all log segments but the
+     * last.
      */
     Set<String> values() throws IOException {
         if (values == null) {
@@ -210,7 +215,7 @@ public final class DamagedStore {
         return SegmentFiles.valuesNumber(name).isPresent();
     }
 
-    /** Returns the files with certain names. */
+    /** Returns the files whose names match a predicate. */
     SortedMap<String, byte[]> filesThat(Predicate<String> isWanted) {
         SortedMap<String, byte[]> found = new TreeMap<>(files);
         found.keySet().removeIf(isWanted.negate());
@@ -223,8 +228,8 @@ public final class DamagedStore {
     }
 
     /**
-     * Returns the names of the files that hold something, by opening the store as it is: that
-     * deletes segments that are in tables already, and tables that were never installed.
+     * Returns the names of the live files. Finds them by opening the intact store, which deletes
+     * obsolete segments and tables that were never installed.
      */
     Set<String> needed() throws IOException {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
@@ -246,23 +251,23 @@ public final class DamagedStore {
         return fewer;
     }
 
-    /** Returns a copy of the files, with one of them changed. */
+    /** Returns a copy of the files, with one of them replaced. */
     SortedMap<String, byte[]> with(String name, byte[] content) {
         SortedMap<String, byte[]> changed = new TreeMap<>(files);
         changed.put(name, content);
         return changed;
     }
 
-    /** Returns the point that a sequence number belongs to. */
+    /** Returns the point in the history for a sequence number. */
     int point(long sequence) {
         return history.pointOf(sequence);
     }
 
     /**
-     * Opens a store of some files and reads everything.
+     * Opens a store with the given files and reads all of it.
      *
-     * @throws AssertionError if it comes up with what was never there, changes anything before it
-     *     refuses, throws what is no {@link LogKVException}, or leaves something open
+     * @throws AssertionError if the store recovers to a state that never existed, changes a file
+     *     before open fails, throws anything but a {@link LogKVException}, or leaks a resource
      */
     Outcome open(SortedMap<String, byte[]> damaged) throws IOException {
         OPENED.increment();
@@ -275,15 +280,15 @@ public final class DamagedStore {
     }
 
     /**
-     * Verifies a store of some files.
+     * Verifies a store with the given files.
      *
-     * @throws AssertionError if it changes anything or leaves something open
+     * @throws AssertionError if verification changes a file or leaks a resource
      */
     Verification verify(SortedMap<String, byte[]> damaged) throws IOException {
         return verify(damaged, ProgressListener.NONE);
     }
 
-    /** As above, with somebody who is told how far it has come. */
+    /** Verifies a store with the given files, and reports progress to a listener. */
     Verification verify(SortedMap<String, byte[]> damaged, ProgressListener listener)
             throws IOException {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
@@ -295,29 +300,29 @@ public final class DamagedStore {
         }
     }
 
-    /** What a repair has made of some files: what it tells, and what can be read then. */
+    /** The result of a repair: its report, and the contents of the repaired store. */
     record Repaired(RepairReport report, SortedMap<String, SortedMap<String, String>> content) {
 
-        /** Returns whether nothing was lost and nothing is in doubt. */
+        /** Returns whether the repair reported neither losses nor doubts. */
         boolean isComplete() {
             return report.toRepair(PATH, PATH).isComplete();
         }
     }
 
     /**
-     * Repairs a store of some files, and reads the repaired one.
+     * Repairs a store with the given files, and reads the repaired store.
      *
-     * @throws AssertionError if that changes the files, leaves something open, or makes a store
-     *     that is not sound
+     * @throws AssertionError if the repair changes the original files, leaks a resource, or
+     *     produces a store that fails verification
      */
     Repaired repair(SortedMap<String, byte[]> damaged) throws IOException {
         return repair(damaged, "");
     }
 
     /**
-     * Repairs as above, on a device that cannot read some files.
+     * Repairs a store on a disk that fails to read some of its files.
      *
-     * @param unreadable regular expression for their names
+     * @param unreadable a regular expression for the names of those files
      */
     Repaired repair(SortedMap<String, byte[]> damaged, String unreadable) throws IOException {
         Path aside = Path.of("/damaged");
@@ -336,7 +341,7 @@ public final class DamagedStore {
         }
     }
 
-    /** Returns what can be read of the whole store. */
+    /** Returns the contents of the intact store. */
     SortedMap<String, SortedMap<String, String>> content() throws IOException {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             write(fs, files);
@@ -355,11 +360,11 @@ public final class DamagedStore {
     }
 
     /**
-     * Opens a store of some files, merges everything, and returns whether that was done. If not,
-     * the damaged file must be there still, as it was. It may be there in the other case too, if
-     * nothing had to be merged with it.
+     * Opens a store with the given files, runs a full compaction, and returns whether it succeeded.
+     * After a failure the corrupt file must be unchanged. After a success the file may also remain,
+     * if the compaction did not need to rewrite it.
      *
-     * @throws AssertionError if anything can be read then that was never there, or is missed
+     * @throws AssertionError if a later read returns wrong data or misses an entry
      */
     boolean compactsIn(SortedMap<String, byte[]> damaged, String name) throws IOException {
         OPENED.increment();
@@ -434,8 +439,8 @@ public final class DamagedStore {
     }
 
     /**
-     * Reads each key by itself, and what a scan shows before it fails: the right values, or that
-     * the file is damaged.
+     * Reads each key and then scans. Each read must return correct data or report the given file as
+     * corrupt.
      */
     private void readWhatIsLeft(LogKV db, SortedMap<String, String> expected, String file) {
         for (String key : history.keys()) {

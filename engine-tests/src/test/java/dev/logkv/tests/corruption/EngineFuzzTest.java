@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Feeds every parser of the engine with inputs that may be anything. */
+/** Fuzzes every parser of the engine. Each input must be either parsed or rejected cleanly. */
 class EngineFuzzTest {
 
     static List<FuzzTarget> targets() {

@@ -21,7 +21,10 @@ import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Corruption in a flushed log segment, which the store keeps only for backups and feeds. */
+/**
+ * Tests how backups and change feeds handle corruption in a flushed log segment that the store
+ * retains only for them.
+ */
 class KeptLogCorruptionTest {
 
     private static final String CORRUPT = SegmentFiles.name(2);

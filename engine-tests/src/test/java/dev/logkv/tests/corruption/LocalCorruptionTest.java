@@ -30,7 +30,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a store does with one corrupt part of a table, or one corrupt large value. */
+/**
+ * Tests that corruption in one part of a table, or in one large value, stays local. The store
+ * reports the affected key range, serves all other keys and keeps compacting. Deleting the range
+ * clears the corruption.
+ */
 class LocalCorruptionTest {
 
     private static final int KEYS = 1_000;
@@ -390,7 +394,7 @@ class LocalCorruptionTest {
         assertThat(store.unsoundFiles()).isEmpty();
     }
 
-    /** Corrupts a table of level 0 that has every tenth key. */
+    /** Corrupts a level-0 table that contains every tenth key. */
     private String corruptTableOverAllKeys() throws IOException {
         fill(1, "old");
         db().compact();

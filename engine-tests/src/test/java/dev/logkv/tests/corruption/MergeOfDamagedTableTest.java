@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A key in a table was changed, and the table given the checksums that it needs then. Where it
- * opens all the same, a merge notices, says which table it is, and leaves all tables as they are.
+ * Tests compaction of a table whose keys are corrupt but whose checksums are valid. If the store
+ * opens and the compaction detects the corruption, it must name the table and leave all tables
+ * unchanged.
  */
 class MergeOfDamagedTableTest {
 
-    /** A merge has one step with it, so that nothing was merged before the damage is met. */
+    /**
+     * With this shape a compaction has a single step, so it installs nothing before it reaches the
+     * corruption.
+     */
     private static final TreeShape SHAPE = new TreeShape(8 << 10, 2, 1, 512);
 
     private static final byte[] BEGINNING = Change.bytes("key");
@@ -55,7 +59,7 @@ class MergeOfDamagedTableTest {
         assertThat(failedMerges).isGreaterThan(20);
     }
 
-    /** Returns where keys begin, in blocks, index and bounds. */
+    /** Returns the offsets of the keys in a table's blocks, index and bounds. */
     private static List<Integer> keys(byte[] table) {
         List<Integer> found = new ArrayList<>();
         for (int at = 0; at + KEY_BYTES < table.length; at++) {

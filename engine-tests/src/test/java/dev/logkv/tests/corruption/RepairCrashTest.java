@@ -28,7 +28,10 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Stops repairs at every step: nothing is lost, and nothing half-made is taken for a store. */
+/**
+ * Tests crashes at every step of a repair. The original files must survive, and a partly repaired
+ * directory must never open as a store.
+ */
 class RepairCrashTest {
 
     private static final Path ASIDE = Path.of("/damaged");
@@ -49,7 +52,7 @@ class RepairCrashTest {
         damaged = store.with(table, content);
     }
 
-    /** Does something with all that a crash can leave at any step of some work. */
+    /** Runs some work, and checks the crash images of each of its steps. */
     private void atEveryCrash(
             Path path, Consumer<SimulatedFileSystem> work, Consumer<SimulatedFileSystem> check)
             throws IOException {
@@ -164,7 +167,7 @@ class RepairCrashTest {
         }
     }
 
-    /** As where it is a mount point: found out before the work, and not after it. */
+    /** Simulates a mount point. The repair must detect the problem before it starts its work. */
     @Test
     void repairInPlace_directoryCannotBeRenamed_isRefusedAtOnce() throws IOException {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
@@ -214,7 +217,7 @@ class RepairCrashTest {
         assertThat(Objects.requireNonNull(store.read(fs).get(""))).containsKey("key01");
     }
 
-    /** A manifest is written last, so a store that opens is complete. */
+    /** Repair writes the manifest last, so a store that opens is complete. */
     private void assertIsRepairedOrNoStore(SimulatedFileSystem fs) {
         try (QuietLog _ = new QuietLog()) {
             if (!SimulatedAdmin.hasOnlyUnfinishedFiles(fs, PATH)) {

@@ -23,7 +23,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Repairs stores of which one table is damaged, in each of its parts. */
+/**
+ * Tests repair of a store with one corrupt or truncated table, for each section of the table
+ * format.
+ */
 class RepairOfTablesTest {
 
     private static final int HEADER_BYTES = 64;
@@ -34,7 +37,7 @@ class RepairOfTablesTest {
 
     private final SplittableRandom random = new SplittableRandom(31);
 
-    /** The parts of a table, by where they begin, the last with its end. */
+    /** The start offsets of a table's sections, and the end of the file. */
     private record Parts(int locator, int index, int deletions, int bounds, int footer, int end) {
 
         static Parts of(byte[] table) {
@@ -107,7 +110,7 @@ class RepairOfTablesTest {
         }
     }
 
-    /** What is not as it was, is on a key of a loss. */
+    /** Asserts that a reported loss covers every key whose value changed. */
     private static void assertOnlyToldIsLost(DamagedStore store, Repaired repaired, String damage)
             throws IOException {
         SortedMap<String, SortedMap<String, String>> whole = store.content();
@@ -152,7 +155,7 @@ class RepairOfTablesTest {
         return repaired.report().toRepair(ANYWHERE, ANYWHERE);
     }
 
-    /** The index is found by what stands in it; so nothing but range deletions needs the footer. */
+    /** Repair locates the index by its contents, so only range tombstones need the footer. */
     @Test
     void footerLost_dataIsFound_alsoWithoutAManifest() throws IOException {
         for (DamagedStore store : List.of(SmallTrees.merged(), SmallTrees.separated())) {
@@ -178,7 +181,7 @@ class RepairOfTablesTest {
         }
     }
 
-    /** Nothing vouches for what lies whole before the end, and the report says so. */
+    /** No checksum covers the blocks before the truncation, so the report has a doubt. */
     @Test
     void fileCutBeforeItsIndex_givesWhatLiesBeforeThat_withADoubt() throws IOException {
         for (DamagedStore store : List.of(SmallTrees.merged(), SmallTrees.separated())) {
@@ -202,7 +205,9 @@ class RepairOfTablesTest {
         }
     }
 
-    /** The blocks behind the last checksum are taken, but not one that its checksum disproves. */
+    /**
+     * Repair keeps blocks whose checksums were truncated, but drops one that fails its checksum.
+     */
     @Test
     void fileCutWithinItsChecksums_damagedBlockBeforeThat_isLostAlone() throws IOException {
         int cuts = 0;
@@ -217,7 +222,7 @@ class RepairOfTablesTest {
                         HEADER_BYTES
                                 + bytes.getInt(descriptors + 20)
                                 - Short.BYTES * bytes.getShort(descriptors + 28);
-                damaged[entriesEnd - 1] ^= 1; // of a value: the lengths stay right
+                damaged[entriesEnd - 1] ^= 1; // in a value, so lengths stay valid
                 Repaired uncut = store.repair(store.with(name, damaged));
                 for (int described = 1; described < blocks; described++) {
                     byte[] cut = Arrays.copyOf(damaged, descriptors + 32 * described + 7);

@@ -42,7 +42,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Repairs small stores, as they are and with damage at every place. */
+/**
+ * Tests repair of small stores: intact, with bit flips at many offsets, and with missing, truncated
+ * or unreadable files. The report must account for all lost data.
+ */
 class RepairTest {
 
     /** Multiplies the random step between the byte offsets that are tried. */
@@ -50,7 +53,7 @@ class RepairTest {
 
     private static final int DEFAULT_ID = 1;
 
-    /** Of the one named bucket. */
+    /** The id of the only named bucket. */
     private static final int BUCKET_ID = 2;
 
     private static final Path ASIDE = Path.of("/damaged");
@@ -105,7 +108,7 @@ class RepairTest {
                     Repaired repaired = store.repair(store.with(name, flipped));
                     assertExplained(whole, ever, repaired, name + ", byte " + at);
                     if (ManifestFiles.number(name).isPresent()) {
-                        // No file is left over, so those that are there make the whole store.
+                        // There are no obsolete files, so the files present are the whole store.
                         assertThat(repaired.content()).as("byte %d", at).isEqualTo(whole);
                     }
                     complete += repaired.isComplete() ? 1 : 0;
@@ -119,7 +122,7 @@ class RepairTest {
         assertThat(lossy).isGreaterThan(500 / STRIDE);
     }
 
-    /** It costs what is in the sectors, as if their bytes had changed, and no more. */
+    /** Unreadable sectors lose only their own data, as if they were corrupt. */
     @Test
     void filesThatTheDeviceCannotRead_areGoneAround() throws IOException {
         DamagedStore store = SmallTrees.flushed();
@@ -144,7 +147,7 @@ class RepairTest {
             SortedMap<String, SortedMap<String, String>> whole = store.content();
             for (String name : store.needed()) {
                 boolean isLastLog = store.logs().size() > 1 && name.equals(store.logs().lastKey());
-                if (!isLastLog) { // nothing tells that there was one more
+                if (!isLastLog) { // losing the last segment is undetectable
                     Repaired repaired = store.repair(store.without(name));
                     assertExplained(whole, ever, repaired, "without " + name);
                     assertThat(repaired.isComplete()).as("without %s", name).isFalse();
@@ -168,7 +171,7 @@ class RepairTest {
         return end;
     }
 
-    /** Returns the values that each key has ever had, by bucket and key. */
+    /** Returns all values that each key has ever had, by {@code bucket/key}. */
     private static Map<String, Set<String>> everStored(DamagedStore store) {
         Map<String, Set<String>> ever = new TreeMap<>();
         for (int point = 0; point <= store.history.begun(); point++) {
@@ -186,7 +189,10 @@ class RepairTest {
         return ever;
     }
 
-    /** What is there was there, and what is not as it was lies in a loss or is in doubt. */
+    /**
+     * Asserts that every repaired value was once written, and that a reported loss or doubt
+     * explains every difference from the original.
+     */
     private static void assertExplained(
             SortedMap<String, SortedMap<String, String>> whole,
             Map<String, Set<String>> ever,
@@ -301,7 +307,7 @@ class RepairTest {
         assertThat(complete).isEqualTo(3);
     }
 
-    /** Nothing that was merged is left over, so the tables as found are the store. */
+    /** No compaction inputs remain on disk, so the tables present are exactly the live ones. */
     @Test
     void manifestMissing_isMadeOfWhatIsThere_withADoubt() throws IOException {
         for (DamagedStore store : List.of(SmallTrees.flushed(), SmallTrees.merged())) {
@@ -316,7 +322,7 @@ class RepairTest {
         }
     }
 
-    /** A record behind the damage still says which tables were merged into others. */
+    /** A version edit after the corruption still records which tables a compaction replaced. */
     @Test
     void manifestDamaged_tablesThatItSaysWereMergedAreLeftOut() throws IOException {
         TreeShape shape = new TreeShape(64 << 10, 2, 1, 512);
@@ -337,7 +343,7 @@ class RepairTest {
         assertThat(damaged).as("a table is left over").hasSizeGreaterThan(after.files.size());
         String manifest = first(after, ".manifest");
         byte[] content = after.content(manifest).clone();
-        content[64] ^= 1; // the version that it begins with
+        content[64] ^= 1; // in the manifest's initial version
         damaged.put(manifest, content);
 
         Repaired repaired = after.repair(damaged);
@@ -346,7 +352,7 @@ class RepairTest {
         assertThat(repaired.report().toRepair(ASIDE, ASIDE).doubts()).isNotEmpty();
     }
 
-    /** Whoever only reads cannot begin a log. */
+    /** Repair must create the log, because a read-only store cannot. */
     @Test
     void repairedStore_canBeReadBeforeItIsOpenedToWrite() throws IOException {
         DamagedStore store = SmallTrees.flushed();
@@ -367,7 +373,7 @@ class RepairTest {
         DamagedStore store = SmallTrees.flushed();
         String name = first(store, ".table");
         byte[] content = store.content(name).clone();
-        content[70] ^= 1; // the first block, which begins with the catalog
+        content[70] ^= 1; // the first block, which starts with the catalog
 
         Repaired repaired = store.repair(store.with(name, content));
 

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Small stores with tables, to be damaged. */
+/**
+ * Builds the small stores that the corruption tests use, each with a different layout of tables and
+ * log segments.
+ */
 public final class SmallTrees {
 
     public static final Options OPTIONS =
@@ -26,7 +29,9 @@ public final class SmallTrees {
 
     private SmallTrees() {}
 
-    /** Two runs, one with a range deletion, and something in the log. */
+    /**
+     * Returns a store with two sorted runs, one with a range tombstone, and one unflushed write.
+     */
     static DamagedStore flushed() throws IOException {
         TreeShape shape = new TreeShape(64 << 10, 20, 1, 512);
         WorkloadScript script = new WorkloadScript(1, 12);
@@ -44,7 +49,10 @@ public final class SmallTrees {
         return DamagedStore.withTables(1, OPTIONS, shape, actions);
     }
 
-    /** A bottom of several tables that was merged in steps, and flushed runs above it. */
+    /**
+     * Returns a store whose bottom level has several tables, compacted in steps, with flushed data
+     * above it.
+     */
     static DamagedStore merged() throws IOException {
         return merged(2);
     }
@@ -62,7 +70,7 @@ public final class SmallTrees {
         return DamagedStore.withTables(seed, OPTIONS, shape, script.actions());
     }
 
-    /** Values that lie in segments of the log, and others that were moved out of them. */
+    /** Returns a store with large values, some in log segments and some relocated from them. */
     static DamagedStore separated() throws IOException {
         TreeShape shape = new TreeShape(1 << 10, 2, 1, 512);
         WorkloadScript script = new WorkloadScript(4, 20);
@@ -74,7 +82,7 @@ public final class SmallTrees {
         return DamagedStore.withTables(4, OPTIONS, shape, script.actions());
     }
 
-    /** Several segments of the log, and no tables. */
+    /** Returns a store with several log segments and no tables. */
     static DamagedStore logOnly() throws IOException {
         WorkloadScript script = new WorkloadScript(3, 12);
         for (int i = 0; i < 12; i++) {
@@ -83,7 +91,7 @@ public final class SmallTrees {
         return DamagedStore.after(3, OPTIONS, script.actions(), false);
     }
 
-    /** Several segments of the log in files that were other segments before. */
+    /** Returns a store with several log segments in recycled files. */
     static DamagedStore recycled() throws IOException {
         TreeShape shape = new TreeShape(64 << 10, 20, 1, 512);
         WorkloadScript script = new WorkloadScript(6, 12);

@@ -34,8 +34,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Whole stores whose files were changed and given the checksums that they need then: opened, read,
- * written to, compacted, verified and repaired. The input is what to change, see {@link #changed}.
+ * A fuzz target for a whole store. It modifies the store's files, recomputes their checksums, and
+ * then opens, reads, writes, compacts, verifies and repairs the store. The input encodes the
+ * modifications; see {@link #changed}.
  */
 public final class StoreFuzz {
 
@@ -46,15 +47,17 @@ public final class StoreFuzz {
     private static final SortedMap<String, byte[]> FILES = files();
     private static final List<String> NAMES = List.copyOf(FILES.keySet());
 
-    /** Most of a manifest is room for edits to come, which nobody reads. */
+    /**
+     * Only this prefix of a file is modified. Most of a manifest is unused space for later edits.
+     */
     private static final int REACHED_BYTES = 4096;
 
-    /** How far the seeds lie apart in a file. */
+    /** The distance in bytes between the file offsets of the seed inputs. */
     private static final int SEED_DISTANCE = 512;
 
     private static final int COST = 50;
 
-    /** Bytes of a change before those to be written: file, offset, length. */
+    /** The size of a modification's header: file, offset and length. */
     private static final int CHANGE_BYTES = 4;
 
     public static final FuzzTarget TARGET =
@@ -80,7 +83,7 @@ public final class StoreFuzz {
         }
     }
 
-    /** Returns the files with some bytes written over others, and sealed. */
+    /** Returns the files with the input's modifications applied and the checksums recomputed. */
     private static SortedMap<String, byte[]> changed(byte[] input) {
         SortedMap<String, byte[]> files = new TreeMap<>();
         FILES.forEach((name, content) -> files.put(name, content.clone()));
@@ -151,7 +154,7 @@ public final class StoreFuzz {
         }
     }
 
-    /** Goes on after what the store refuses. */
+    /** Runs an action and ignores a {@link LogKVException}, unless a bug caused it. */
     private static void attempt(Runnable action) {
         try {
             action.run();
@@ -160,7 +163,9 @@ public final class StoreFuzz {
         }
     }
 
-    /** A store turns read-only and fails with an I/O error for what it has met, never for a bug. */
+    /**
+     * Fails if an exception was caused by a bug, meaning by anything but a store or I/O exception.
+     */
     private static void requireNoBug(LogKVException refused) {
         for (Throwable at = refused; at != null; at = at.getCause()) {
             if (!(at instanceof LogKVException) && !(at instanceof IOException)) {
@@ -207,7 +212,10 @@ public final class StoreFuzz {
         }
     }
 
-    /** Changes nothing, and writes what is there already over each part of each file. */
+    /**
+     * Returns seed inputs that change nothing: the empty input, and inputs that overwrite each part
+     * of each file with its own bytes.
+     */
     private static List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);

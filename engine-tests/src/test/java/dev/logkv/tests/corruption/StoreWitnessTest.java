@@ -35,7 +35,11 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Damage to what was durable is refused, whoever forced it and whatever came after. */
+/**
+ * Tests that open reports corruption in durable log records instead of truncating it as a torn
+ * tail, whichever path synced them. This relies on witnesses: later records that prove that a
+ * position was durable. Also covers crashes during the recovery of an empty log.
+ */
 class StoreWitnessTest {
 
     private static final Path STORE = Path.of("/store");
@@ -155,7 +159,9 @@ class StoreWitnessTest {
         assertThat(images[0]).isGreaterThan(3);
     }
 
-    /** The first one has left the segment without its name, and the next begins it again. */
+    /**
+     * The first recovery left the segment under its temporary name, and the second recreates it.
+     */
     @Test
     void open_killedInTwoRecoveriesBeforeTheFirstRecord_recoversAgain() throws IOException {
         SimulatedFileSystem unnamed = SimulatedFileSystem.inMemory();
@@ -206,7 +212,7 @@ class StoreWitnessTest {
         }
     }
 
-    /** A flush fails, and is tried again later than any test lasts. */
+    /** Makes every flush fail, so that all data stays in the log. */
     private void keepAllInTheLog() {
         fs.faults().failFrom(Set.of(FileOperation.CREATE), ".*\\.table", 1, Faults.Kind.IO_ERROR);
     }

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damages every place of the tables and the manifest of small stores, opens them and reads
- * everything. The file that is damaged is named, at once or by whoever reads what cannot be read;
- * what can be read is right. Nothing is ever absent that was there.
+ * Tests detection of corruption in tables, value segments and the manifest. Corrupts small stores
+ * at many offsets, opens them and reads everything. Either open or the affected read must name the
+ * corrupt file. No read may return a wrong value or miss an existing key.
  */
 public class TreeDamageTest {
 
@@ -41,7 +41,7 @@ public class TreeDamageTest {
     private static final byte[] ZEROS = new byte[ZEROS_BYTES];
     private static final int SECTOR_BYTES = 512;
 
-    /** How many damaged stores all tests together open at least; 0 where not all of them run. */
+    /** The minimum number of corrupt stores that the class must open; 0 if only some tests run. */
     private static final long OPENED_MIN = Long.getLong("logkv.damage.tables", 0);
 
     private static final long OPENED_BEFORE = DamagedStore.openedSoFar();
@@ -170,7 +170,9 @@ public class TreeDamageTest {
         assertThat(unreadable).isGreaterThan(2_000 / STRIDE);
     }
 
-    /** Opens with a damaged file, and returns what came of it: the file is named if anything. */
+    /**
+     * Opens the store with a corrupt file and returns the outcome. Any error must name that file.
+     */
     private static Outcome outcome(DamagedStore store, String name, byte[] damaged)
             throws IOException {
         Outcome outcome = store.open(store.with(name, damaged));
@@ -211,7 +213,10 @@ public class TreeDamageTest {
         }
     }
 
-    /** Every length, unless that is in a field of zeros and not everything is asked for. */
+    /**
+     * Returns the step to the next file length to try. It is larger within a run of zeros, unless
+     * {@code logkv.damage.tables} is set.
+     */
     private static int lengthStep(byte[] content, int length) {
         int zeros = Math.min(content.length, length + ZEROS_BYTES);
         boolean isInZeros =
@@ -234,7 +239,7 @@ public class TreeDamageTest {
         for (DamagedStore store : stores()) {
             for (String name : store.needed()) {
                 if (name.equals(store.logs().lastKey()) && store.logs().size() > 1) {
-                    continue; // nothing tells that there was one more
+                    continue; // losing the last segment is undetectable
                 }
                 assertThat(store.open(store.without(name)))
                         .as("without %s", name)
@@ -252,8 +257,8 @@ public class TreeDamageTest {
     }
 
     /**
-     * The last edit may be torn, as by a crash. If the files that it made needless are gone by
-     * then, they are missed; the store never comes up without what they held.
+     * A corrupt last edit looks like a torn write. If the files that it made obsolete are already
+     * deleted, open reports them as missing; the store never opens without their data.
      */
     @Test
     public void open_anyByteOfTheManifestFlipped_isRefusedOrHarmless() throws IOException {
@@ -343,7 +348,7 @@ public class TreeDamageTest {
         }
     }
 
-    /** A merge that meets the damage keeps what it reads; what can be read stays readable. */
+    /** A compaction that hits corruption keeps its inputs, so intact data stays readable. */
     @Test
     void compact_damagedTable_failsAndKeepsTheRest() throws IOException {
         int failed = 0;

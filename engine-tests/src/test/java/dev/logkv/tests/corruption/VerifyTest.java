@@ -33,7 +33,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Verifies small stores, as they are and with damage at every place. */
+/**
+ * Tests offline verification of small stores: intact, with bit flips at many offsets, and with
+ * missing or truncated files. Checks the reported files, offsets and operation counts.
+ */
 class VerifyTest {
 
     /** Multiplies the random step between the byte offsets that are tried. */
@@ -84,12 +87,12 @@ class VerifyTest {
             List<Verification.Note> usual = store.verify(store.files).notes();
             for (String name : store.needed()) {
                 byte[] content = store.content(name);
-                // What lies behind the records of a segment may be anything.
+                // The bytes after a segment's last record are arbitrary.
                 int records = store.endOfRecords(name);
                 int used = records > 0 ? records : usedBytes(content);
                 int end = records > 0 ? used : content.length;
                 if (records > 0 && store.values().contains(name)) {
-                    end = store.startOfLastRecord(name); // only tables tell that it was there
+                    end = store.startOfLastRecord(name); // only tables refer to it
                 }
                 for (int at = 0;
                         at < end;
@@ -118,7 +121,7 @@ class VerifyTest {
         assertThat(problems).isGreaterThan(4_000 / STRIDE);
     }
 
-    /** Returns how many bytes there are up to the last one that is not zero. */
+    /** Returns the length without trailing zeros. */
     private static int usedBytes(byte[] content) {
         int end = content.length;
         while (end > 0 && content[end - 1] == 0) {
@@ -154,7 +157,7 @@ class VerifyTest {
         assertThat(sound).as("torn tails").isPositive();
     }
 
-    /** Nobody reads the padding of a table, nor of values more than tables point to. */
+    /** Reads never touch a table's padding, or values that no table points to. */
     private static boolean mayBeUnread(DamagedStore store, String name, byte content)
             throws IOException {
         return (TableFiles.number(name).isPresent() && content == 0)
@@ -166,13 +169,13 @@ class VerifyTest {
         for (DamagedStore store : SmallTrees.all()) {
             for (String name : store.needed()) {
                 boolean isLastLog = store.logs().size() > 1 && name.equals(store.logs().lastKey());
-                if (!isLastLog) { // nothing tells that there was one more
+                if (!isLastLog) { // losing the last segment is undetectable
                     assertThat(store.verify(store.without(name)).isSound())
                             .as("without %s", name)
                             .isFalse();
                 }
                 byte[] content = store.content(name);
-                // A segment that was prepared and not used is replaced if it has another length.
+                // An unused preallocated segment of the wrong length is simply replaced.
                 int end = usedBytes(content) == 0 ? 0 : content.length;
                 for (int length = 0; length < end; length += 1 + random.nextInt(900)) {
                     byte[] shortened = Arrays.copyOf(content, length);
@@ -218,7 +221,7 @@ class VerifyTest {
         assertThat(found.problems().getFirst().offset()).isEqualTo(64);
     }
 
-    /** What is good beside the damage and what is not are all there was. */
+    /** The intact and the lost operations add up to the original count. */
     @Test
     void blockDamaged_tellsHowManyOperationsOnWhichKeys_andCountsTheOthers() throws IOException {
         DamagedStore store = SmallTrees.flushed();
@@ -255,7 +258,7 @@ class VerifyTest {
         assertThat(found.operations() + 1).isEqualTo(store.verify(store.files).operations());
     }
 
-    /** Thousands of operations may need it. */
+    /** Thousands of operations may point to one value segment. */
     @Test
     void segmentWithValuesMissing_isOneProblem_withAllOperationsThatNeedIt() throws IOException {
         DamagedStore store = SmallTrees.separated();
@@ -275,13 +278,13 @@ class VerifyTest {
         }
     }
 
-    /** A damaged record is a problem if a whole one knew that it was durable; no other place is. */
+    /** Verify reports exactly those corrupt records that an intact record proves durable. */
     @Test
     void anyRecordsOfALogDamaged_tellsOfEachWithItsOffset() throws IOException {
         tellsOfEachDamagedRecord(SmallTrees.logOnly());
     }
 
-    /** What a file held before it was this segment is neither a record nor damage. */
+    /** Stale data in a recycled file counts neither as records nor as corruption. */
     @Test
     void anyRecordsOfRecycledSegmentsDamaged_tellsOfEachWithItsOffset() throws IOException {
         DamagedStore store = SmallTrees.recycled();
@@ -320,7 +323,7 @@ class VerifyTest {
         assertThat(torn).isPositive();
     }
 
-    /** Returns where the header or record begins that a problem lies in. */
+    /** Returns the file and start offset of the header or record that contains a problem. */
     private static String partOf(Verification.Problem problem, List<LogLayout.Part> parts) {
         return parts.stream()
                 .filter(p -> p.overlaps(problem.file(), problem.offset(), problem.offset() + 1))
@@ -329,7 +332,9 @@ class VerifyTest {
                 .orElseThrow();
     }
 
-    /** Returns where damage begins: neighbours in one file are one damaged part. */
+    /**
+     * Returns the expected problem locations. Adjacent corrupt records in one file count as one.
+     */
     private static List<String> damagedAt(List<LogLayout.Part> parts, Set<LogLayout.Part> damaged) {
         long durable =
                 parts.stream()
@@ -351,7 +356,7 @@ class VerifyTest {
         return places;
     }
 
-    /** Nothing fails a checksum there: only the next segment tells that it was longer. */
+    /** Zeros fail no checksum; only the next segment shows that this one was longer. */
     @Test
     void lastRecordOfASegmentZeroed_isOneProblem() throws IOException {
         DamagedStore store = SmallTrees.logOnly();

@@ -29,20 +29,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real JVMs that do the workloads of {@link CrashTest} on the real disk, each killed at exactly one
- * of its system calls: those that change files, and those that tell what was acknowledged. The same
- * oracle judges what is left. They do the same as the simulation from the same seed, line by line.
+ * Tests recovery after a real JVM is killed at an exact system call. Child JVMs run the {@link
+ * CrashTest} workloads on the real disk, and {@code strace} kills each at one call that changes a
+ * file or prints an acknowledgement. The simulation's crash oracle checks the remaining files. A
+ * child's output must also match the simulation of the same seed, line by line.
  */
 class CallKillTest {
 
     private static final long SEED = Long.getLong("logkv.calls.seed", 1);
 
-    /** One call in so many; the ordinary run has a few JVMs to kill, no more. */
+    /** Kills at one call in this many, so that a default run starts only a few JVMs. */
     private static final int STRIDE = Integer.getInteger("logkv.calls.stride", Effort.of(80, 32));
 
     private static final String MERGES = "merges down the levels";
 
-    /** The workload that is done, or all if it is empty. */
+    /** The name of the workload to run, or empty for all. */
     private static final String ONLY = System.getProperty("logkv.calls.workload", MERGES);
 
     private static final List<String> OPTIONS = List.of("-XX:-UsePerfData");
@@ -53,7 +54,7 @@ class CallKillTest {
     private final AtomicInteger names = new AtomicInteger();
     private final Map<String, Integer> kills = new TreeMap<>();
 
-    /** One kill that is still to come. */
+    /** A planned kill. */
     private record Plan(Rehearsal rehearsal, Call call, int before) {}
 
     @BeforeEach
@@ -101,7 +102,7 @@ class CallKillTest {
                 .hasMessageContaining("the file is missing, but the manifest lists it");
     }
 
-    /** Returns all calls of a writer that nobody kills. */
+    /** Runs a workload to completion and returns its system calls. */
     private List<Call> doToTheEnd(Rehearsal rehearsal) throws IOException {
         Path log = directory.resolve("calls-" + names.incrementAndGet());
         try (DiskGround ground = newGround()) {
@@ -157,7 +158,7 @@ class CallKillTest {
         }
     }
 
-    /** Returns what a writer has printed until its end, without the line that it began with. */
+    /** Runs a workload in a child JVM and returns its output, without the initial line. */
     private List<String> write(CrashWorkload workload, DiskGround ground, List<String> tracer)
             throws IOException {
         try (ChildJvm child = ChildJvm.start(tracer, classPath, WorkloadWriter.class, OPTIONS)) {

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The system calls that change files, or tell of it, of a {@link WorkloadWriter} that runs under
- * {@code strace}; and the means to kill it at one of them, before that has done anything.
+ * Runs a {@link WorkloadWriter} under {@code strace}, to list the system calls that change files or
+ * print output, or to kill it just before one of them takes effect.
  */
 final class CallTrace {
 
-    /** The question mark lets strace leave out what this machine does not have. */
+    /** A question mark makes strace ignore a call that this platform lacks. */
     private static final String CALLS =
             "?open,openat,write,pwrite64,?pwritev,ftruncate,fallocate,fsync,fdatasync,?msync,"
                     + "?rename,?renameat,?renameat2,?unlink,unlinkat,?mkdir,mkdirat,?rmdir";
@@ -27,11 +27,11 @@ final class CallTrace {
     private CallTrace() {}
 
     /**
-     * A call of one thread.
+     * One system call of one thread.
      *
-     * @param name of the system call
-     * @param nth how many of this name the thread has made with this one, from its start
-     * @param text what strace prints of it
+     * @param name the name of the system call
+     * @param nth its number among the thread's calls of this name, from 1
+     * @param text the arguments and result, as strace prints them
      */
     record Call(String name, int nth, String text) {
 
@@ -41,7 +41,7 @@ final class CallTrace {
         }
     }
 
-    /** Ends the test with a message that says why, if strace is missing or may not trace. */
+    /** Skips the test if strace is missing or not permitted to trace. */
     static void assumePossible() {
         int exit;
         try {
@@ -54,18 +54,20 @@ final class CallTrace {
                             .join()
                             .exitValue();
         } catch (IOException e) {
-            exit = -1; // there is no such command
+            exit = -1; // not installed
         }
         Assumptions.assumeTrue(
                 exit == 0, "strace is missing, or may not trace here; no JVM is killed at a call");
     }
 
-    /** Returns the command that writes down all calls of the one behind it. */
+    /** Returns a command prefix that logs the traced calls. */
     static List<String> counting(Path log) {
         return List.of("strace", "-f", "-o", log.toString(), "-e", "trace=" + CALLS);
     }
 
-    /** Returns the command that kills the one behind it at a call, and writes down those before. */
+    /**
+     * Returns a command prefix that logs the traced calls and kills the process at the given one.
+     */
     static List<String> killingAt(Call call, Path log) {
         List<String> command = new ArrayList<>(counting(log));
         command.add("-e");
@@ -74,8 +76,8 @@ final class CallTrace {
     }
 
     /**
-     * Returns the calls of the thread that does the workload, from its begin on. Of those that open
-     * a file only the ones that may create it.
+     * Parses a trace and returns the calls of the workload's thread, from the start of the
+     * workload. An open is included only if it may create a file.
      */
     static List<Call> read(Path log) throws IOException {
         List<Call> calls = new ArrayList<>();

@@ -16,18 +16,22 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Crashes a store at every boundary of many workloads, and recovers from what is left. */
+/**
+ * Tests crash recovery on the simulated file system. Runs many workloads, takes crash images (the
+ * possible disk states after a crash) at each file operation, recovers from a sample of them, and
+ * checks the durability guarantees.
+ */
 class CrashTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);
 
-    /** How many images are looked at at least; all workloads are, of one seed, in any case. */
+    /** The minimum number of images to check. Every workload runs with at least one seed. */
     private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 3_000);
 
-    /** How many of them at least are of crashes during a recovery. */
+    /** The minimum number of those images that come from crashes during recovery. */
     private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 1_500);
 
-    /** One image in so many that a workload leaves is looked at. */
+    /** One in this many of a workload's images is checked. */
     private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 13);
 
     private static final int SHRINK_ATTEMPTS_MAX = Integer.getInteger("logkv.crash.shrink", 60);

@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A process dies in the middle of an edit of the manifest, its store is opened on a device that is
- * full by then, and the power fails. All that the store came up with has to be there, whatever was
- * deleted to make room.
+ * Tests a double crash on a full disk: the process dies during a manifest edit, the store reopens
+ * on a disk that is now full, and then the power fails. Everything that the first recovery found
+ * must survive, whichever files the store deleted to free space.
  */
 class FullDeviceCrashTest {
 
     private static final long SEED = Long.getLong("logkv.crash.seed", 1);
 
-    /** The process dies at one call in so many that is about a manifest. */
+    /** The process dies at one in this many manifest operations. */
     private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 32);
 
     private static final int IMAGES_MAX = 4;
@@ -116,7 +116,7 @@ class FullDeviceCrashTest {
                         new StoreAction.Write(found.next(found.begun()), Durability.BUFFERED));
                 driver.perform(new StoreAction.Flush());
             } catch (LogKVException full) {
-                // there is no space
+                // expected on a full disk
             }
             failure.check();
             fs.limit(Long.MAX_VALUE);
@@ -146,7 +146,9 @@ class FullDeviceCrashTest {
                 StoreAccess::submit);
     }
 
-    /** The first failure of checks that are made deep inside the engine. */
+    /**
+     * Records the first failure of the checks that run inside engine calls, to rethrow it later.
+     */
     private static final class Failure {
 
         private @Nullable AssertionError first;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A history as lines of text, one for each of its changes: so the process that writes to a store
- * tells the test, which outlives it. Each begins with the time of the store's clock, so a line that
- * comes later tells of time that passes, too.
+ * Serializes a write history as text, one line per event, so that a child process can report it to
+ * the test before it is killed. Each line starts with the time of the store's clock, so the lines
+ * also record the passage of time.
  */
 final class HistoryLines implements HistoryListener {
 
@@ -22,8 +22,10 @@ final class HistoryLines implements HistoryListener {
     private final Consumer<String> lines;
 
     /**
-     * @param workload from which all writes come
-     * @param lines takes each as soon as it is written
+     * Creates a listener that writes the lines.
+     *
+     * @param workload the source of all writes
+     * @param lines receives each line immediately
      */
     HistoryLines(CrashWorkload workload, VirtualClock clock, Consumer<String> lines) {
         this.writes = writesOf(workload);
@@ -43,7 +45,7 @@ final class HistoryLines implements HistoryListener {
         return writes;
     }
 
-    /** Returns the history that lines tell of, which may end anywhere. */
+    /** Parses lines into a history. The lines may end at any event. */
     static History read(CrashWorkload workload, List<String> lines) {
         List<List<Change>> writes = writesOf(workload);
         History history = new History();
@@ -73,7 +75,7 @@ final class HistoryLines implements HistoryListener {
         return Long.parseLong(line.substring(0, line.indexOf(' ')));
     }
 
-    /** Returns a line that the clock is in, to end with. */
+    /** Returns the text as a line, prefixed with the clock's time. */
     static String line(VirtualClock clock, String text) {
         return clock.millis() + " " + text;
     }

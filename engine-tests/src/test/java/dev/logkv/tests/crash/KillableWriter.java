@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Writes to a store with several threads until it is killed. Each thread goes through its {@link
- * WriterScript} and prints a line for every step once it is acknowledged: thread and step.
+ * The child process of {@link StoreKillTest}: writes to a store from several threads until it is
+ * killed. Each thread follows its {@link WriterScript}, and prints its number and the step number
+ * after each acknowledged step.
  */
 final class KillableWriter {
 
@@ -19,12 +20,13 @@ final class KillableWriter {
     private KillableWriter() {}
 
     /**
-     * Writes for ever.
+     * Writes until the process is killed.
      *
-     * @param args directory, size of segments, seed, and how many steps each thread has done before
+     * @param args the directory, segment size and seed, then the number of steps that each thread
+     *     has already completed
      */
     public static void main(String[] args) throws IOException {
-        // Not System.out: a line is one write, so that it is there whole or not at all.
+        // Not System.out: each line must be a single write, so that a kill cannot tear it.
         FileOutputStream out = new FileOutputStream(FileDescriptor.out);
         print(out, OPENING);
         Options options = Options.builder().segmentBytes(Long.parseLong(args[1])).build();
@@ -47,7 +49,7 @@ final class KillableWriter {
         try {
             out.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            Runtime.getRuntime().halt(1); // the test has gone
+            Runtime.getRuntime().halt(1); // the test has exited
         }
     }
 }

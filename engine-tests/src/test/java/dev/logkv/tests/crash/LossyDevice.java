@@ -11,12 +11,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/** A {@link LossyMount} in another JVM, from the side of the test that started it. */
+/**
+ * Starts and controls a {@link LossyMount}, the FUSE file system that simulates power loss, in a
+ * child JVM.
+ */
 final class LossyDevice implements AutoCloseable {
 
     private static final Path FUSE = Path.of("/dev/fuse");
 
-    /** In what ldconfig prints. */
+    /** Matches libfuse3 in the output of ldconfig. */
     private static final Pattern LIBRARY = Pattern.compile("\\s*libfuse3\\.so\\.3 .*=> (.*)");
 
     private final Path root;
@@ -28,14 +31,14 @@ final class LossyDevice implements AutoCloseable {
     }
 
     /**
-     * What was counted until power was lost.
+     * A disk's operation counts.
      *
-     * @param changes of all kinds, syncs among them
-     * @param syncs of files and directories
+     * @param changes the number of changes, including syncs
+     * @param syncs the number of file and directory syncs
      */
     record Counts(int changes, int syncs) {}
 
-    /** Mounts one, or ends the test with a message that says why not. */
+    /** Mounts the file system, or skips the test if FUSE is unavailable. */
     static LossyDevice mount(Path root) throws IOException {
         String library = library();
         Assumptions.assumeTrue(
@@ -58,17 +61,17 @@ final class LossyDevice implements AutoCloseable {
         try {
             return run(command, "--version") == 0;
         } catch (IOException e) {
-            return false; // there is no such command
+            return false; // not installed
         }
     }
 
-    /** Returns the path of the library, or nothing if there is none. */
+    /** Returns the path of libfuse3, or an empty string if it is not found. */
     private static String library() throws IOException {
         Process list;
         try {
             list = new ProcessBuilder("ldconfig", "-p").start();
         } catch (IOException e) {
-            return ""; // there is no such command
+            return ""; // no ldconfig
         }
         try (var lines = list.inputReader().lines()) {
             return lines.map(LIBRARY::matcher)
@@ -79,13 +82,15 @@ final class LossyDevice implements AutoCloseable {
         }
     }
 
-    /** Puts an empty disk in, and returns its directory. */
+    /** Adds an empty disk and returns its directory. */
     Path insert(String name, LossyDisk.Fault fault, int nth, long seed) throws IOException {
         ask("insert\t%s\t%s\t%s\t%s".formatted(name, fault, nth, seed));
         return root.resolve(name);
     }
 
-    /** Lets a disk lose power, if it has not yet, and copies what is left to a real directory. */
+    /**
+     * Cuts a disk's power, if it is still on, and copies the surviving files to a real directory.
+     */
     Counts cut(String name, Path target) throws IOException {
         String[] words = ask("cut\t%s\t%s".formatted(name, target)).split(" ");
         return new Counts(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
@@ -100,7 +105,7 @@ final class LossyDevice implements AutoCloseable {
         return answer;
     }
 
-    /** Unmounts, which its process does when it is told no more; otherwise by force. */
+    /** Unmounts by closing the child's input, or with fusermount3 if the child does not exit. */
     @Override
     public void close() throws IOException {
         process.endInput();

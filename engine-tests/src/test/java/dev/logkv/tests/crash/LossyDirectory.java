@@ -10,14 +10,17 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A directory in memory of which some changes are durable and others not. */
+/**
+ * An in-memory directory of a {@link LossyDisk}. Changes to its entries are durable only after a
+ * sync.
+ */
 final class LossyDirectory implements LossyNode {
 
     private final Map<String, LossyNode> entries = new TreeMap<>();
     private final Map<String, LossyNode> durable = new TreeMap<>();
     private final List<Consumer<Map<String, LossyNode>>> pending = new ArrayList<>();
 
-    /** What everybody sees. */
+    /** Returns the current entries, durable or not. */
     Map<String, LossyNode> entries() {
         return entries;
     }
@@ -50,15 +53,15 @@ final class LossyDirectory implements LossyNode {
         pending.clear();
     }
 
-    /** A sync fails: the changes are taken for durable from now on, though they are not. */
+    /** Simulates a failed sync: the pending changes stay visible, but never become durable. */
     void failSync() {
         pending.clear();
     }
 
     /**
-     * Returns what a loss of power leaves.
+     * Returns the entries that survive a power loss.
      *
-     * @param random decides which changes survive that are not durable; null for none
+     * @param random selects the unsynced changes that survive; null for none
      */
     Map<String, LossyNode> survivors(@Nullable RandomGenerator random) {
         Map<String, LossyNode> left = new TreeMap<>(durable);

@@ -12,26 +12,26 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device in memory that forgets what was not synced when it loses power, and whose syncs can
- * fail: once, with success afterwards, as if what they lost had been written. It counts its changes
- * and has its one fault just before a chosen one.
+ * An in-memory disk that loses unsynced data on power loss. It counts changes and syncs, and
+ * injects one fault at a chosen count. After a failed sync, later syncs succeed without writing the
+ * lost data.
  *
- * <p>It knows nothing of the simulated file system, to be another opinion. Not safe for use by
- * several threads.
+ * <p>It shares no code with the simulated file system, so that it is an independent check. Not
+ * thread-safe.
  */
 final class LossyDisk {
 
-    /** What goes wrong. */
+    /** The fault to inject. */
     enum Fault {
         /** Power is lost before the n-th change. */
         POWER,
 
-        /** The n-th sync fails, of a file or a directory. */
+        /** The n-th sync of a file or directory fails. */
         SYNC,
 
         /**
-         * The n-th sync fails, and power is lost before the second change behind it: just after
-         * somebody has tried again, and before what was lost is written for another reason.
+         * The n-th sync fails, and power is lost before the second change after it. That is just
+         * after a retry of the sync, and before the lost data is rewritten for another reason.
          */
         SYNC_THEN_POWER;
 
@@ -47,7 +47,7 @@ final class LossyDisk {
     private final int nth;
     private final @Nullable RandomGenerator random;
 
-    /** Before which power is lost. */
+    /** The number of the change before which power is lost. */
     private int lastChange;
 
     private int changes;
@@ -55,9 +55,11 @@ final class LossyDisk {
     private @Nullable Map<String, byte[]> survivors;
 
     /**
-     * @param fault what goes wrong
-     * @param nth at which change or sync, counted from 1
-     * @param seed decides which changes survive that are not durable; 0 for none
+     * Creates an empty disk.
+     *
+     * @param fault the fault to inject
+     * @param nth the number of the change or sync at which it occurs, from 1
+     * @param seed selects the unsynced changes that survive a power loss; 0 for none
      */
     LossyDisk(Fault fault, int nth, long seed) {
         this.fault = fault;
@@ -79,9 +81,9 @@ final class LossyDisk {
     }
 
     /**
-     * To be called before every change.
+     * Counts a change. Must be called before every change.
      *
-     * @throws IOException if the power is gone
+     * @throws IOException if the power is off
      */
     void beforeChange() throws IOException {
         changes++;
@@ -94,10 +96,10 @@ final class LossyDisk {
     }
 
     /**
-     * Makes the content of a file or the names in a directory durable.
+     * Makes a file's contents or a directory's entries durable.
      *
-     * @throws IOException if that fails; the next one is successful, and does not write what this
-     *     one had to
+     * @throws IOException if the sync fails; the next sync succeeds, but does not write the data of
+     *     this one
      */
     void sync(LossyNode node) throws IOException {
         beforeChange();
@@ -115,7 +117,7 @@ final class LossyDisk {
         }
     }
 
-    /** Loses power now, if it has not before. From then on there are no changes. */
+    /** Cuts the power, if it is still on. All later changes fail. */
     void losePower() {
         if (survivors == null) {
             survivors = new TreeMap<>();
@@ -136,7 +138,7 @@ final class LossyDisk {
                         });
     }
 
-    /** Returns the files that the loss of power left, by their paths. */
+    /** Returns the files that survived the power loss, by path. */
     Map<String, byte[]> survivors() {
         if (survivors == null) {
             throw new IllegalStateException("the power is on");
@@ -144,7 +146,7 @@ final class LossyDisk {
         return survivors;
     }
 
-    /** Writes the files that the loss of power left to a real directory. */
+    /** Writes the files that survived the power loss to a real directory. */
     void copySurvivors(Path target) throws IOException {
         for (Map.Entry<String, byte[]> file : survivors().entrySet()) {
             Path path = target.resolve(file.getKey());

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the {@link LossyDisk} fixture: which data survives a power loss or a failed sync. */
 class LossyDiskTest {
 
     private static final int NEVER = Integer.MAX_VALUE;

@@ -6,12 +6,15 @@ import java.util.BitSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A file in memory of which some pages, and the length, are durable and others not. */
+/**
+ * An in-memory file of a {@link LossyDisk}. Its written pages and its length are durable only after
+ * a sync.
+ */
 final class LossyFile implements LossyNode {
 
     private static final int PAGE_BYTES = 4 << 10;
 
-    /** What everybody sees; behind the size there are zeros. */
+    /** The current contents, durable or not. Bytes beyond the size are zero. */
     private byte[] bytes = new byte[PAGE_BYTES];
 
     private int size;
@@ -22,7 +25,7 @@ final class LossyFile implements LossyNode {
         return size;
     }
 
-    /** Returns how many bytes there were. */
+    /** Returns the number of bytes read. */
     int read(ByteBuffer target, long offset, long count) {
         int length = (int) Math.max(0, Math.min(count, size - offset));
         if (length > 0) {
@@ -63,15 +66,15 @@ final class LossyFile implements LossyNode {
         dirty.clear();
     }
 
-    /** A sync fails: the pages are taken for clean from now on, though they never were written. */
+    /** Simulates a failed sync: the dirty pages are marked clean without being written. */
     void failSync() {
         dirty.clear();
     }
 
     /**
-     * Returns what a loss of power leaves.
+     * Returns the contents that survive a power loss.
      *
-     * @param random decides which pages survive that are not durable; null for none
+     * @param random selects the dirty pages that survive; null for none
      */
     byte[] survivors(@Nullable RandomGenerator random) {
         if (random == null) {
@@ -82,7 +85,7 @@ final class LossyFile implements LossyNode {
         return survivors(survived, random.nextBoolean() ? size : durable.length);
     }
 
-    /** A page that survived behind the length makes that longer. */
+    /** A surviving page beyond the given length extends the file. */
     private byte[] survivors(BitSet survived, int length) {
         int end = Math.max(length, Math.min(size, survived.length() * PAGE_BYTES));
         byte[] left = Arrays.copyOf(durable, end);

@@ -22,23 +22,25 @@ import org.cryptomator.jfuse.api.Statvfs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mounted file system, in a process of its own: each directory at its top is a {@link LossyDisk}.
+ * A FUSE file system that simulates power loss, running in its own process. Each top-level
+ * directory is a {@link LossyDisk}.
  *
- * <p>Writes reach it at once. Stores into a mapping stay with the kernel until a sync, the last
- * close of the file, or some time; so they come page by page, just before the sync. A file that is
- * deleted while it is open is renamed by libfuse, to a name that is not shown here and not durable.
+ * <p>Write calls reach it immediately. Writes to a memory mapping stay in the kernel until a sync,
+ * the last close of the file, or a timeout, so they typically arrive page by page just before the
+ * sync. When an open file is deleted, libfuse renames it; the new name is neither listed nor
+ * durable.
  *
- * <p>An unhandled exception would end the process: each call answers with EIO instead.
+ * <p>An uncaught exception would end the process, so each call returns EIO instead.
  */
 final class LossyMount implements FuseOperations {
 
-    /** Printed when it is mounted. */
+    /** Printed after a successful mount. */
     static final String MOUNTED = "mounted";
 
-    /** Printed when the operating system refuses that. */
+    /** Printed if the operating system refuses the mount. */
     static final String REFUSED = "refused";
 
-    /** What libfuse names files that are deleted and still open. */
+    /** The prefix of the names that libfuse gives to deleted files that are still open. */
     private static final String HIDDEN = ".fuse_hidden";
 
     private static final int BLOCK_BYTES = 4 << 10;
@@ -74,9 +76,9 @@ final class LossyMount implements FuseOperations {
     }
 
     /**
-     * Mounts, and obeys the lines that it reads until there are no more.
+     * Mounts the file system and executes commands from standard input until it ends.
      *
-     * @param args where to mount, and the path of libfuse3
+     * @param args the mount point and the path of libfuse3
      */
     public static void main(String[] args) throws Exception {
         FuseBuilder builder = Fuse.builder();
@@ -99,7 +101,8 @@ final class LossyMount implements FuseOperations {
     }
 
     /**
-     * New disk: {@code insert NAME FAULT NTH SEED}; its end: {@code cut NAME TARGET}; with tabs.
+     * Executes a tab-separated command: {@code insert NAME FAULT NTH SEED} adds a disk, and {@code
+     * cut NAME TARGET} cuts its power and removes it.
      */
     private synchronized String obey(String[] words) throws IOException {
         if (words[0].equals("insert")) {
@@ -128,10 +131,10 @@ final class LossyMount implements FuseOperations {
         return OPERATIONS;
     }
 
-    /** A place in a disk: the directory, and a name that may be in it. */
+    /** A resolved path: the disk, the parent directory, and a name that need not exist. */
     private record Place(LossyDisk disk, LossyDirectory directory, String name) {}
 
-    /** What one call does; the answer is a number of bytes or, below 0, an error. */
+    /** The body of a FUSE call. Returns a byte count, or a negative error number. */
     private interface Call {
         int run() throws IOException;
     }
@@ -140,14 +143,14 @@ final class LossyMount implements FuseOperations {
         try {
             return call.run();
         } catch (IOException e) {
-            return -errno.eio(); // the fault that was asked for
+            return -errno.eio(); // the injected fault
         } catch (RuntimeException | Error e) {
             e.printStackTrace();
             return -errno.eio();
         }
     }
 
-    /** Returns null if there is no such directory. */
+    /** Resolves a path, or returns null if its parent directory does not exist. */
     private @Nullable Place place(String path) {
         String[] names = path.substring(1).split("/");
         LossyDisk disk = disks.get(names[0]);
@@ -308,7 +311,7 @@ final class LossyMount implements FuseOperations {
         return change(path, info, file -> file.truncate(length), 0);
     }
 
-    /** A disk that was cut is gone, and what the kernel writes late of its files with it. */
+    /** Applies a change to a file. Late writeback to a disk that was already removed fails. */
     private int change(
             String path, @Nullable FileInfo info, Consumer<LossyFile> change, int result) {
         return answer(
@@ -324,7 +327,7 @@ final class LossyMount implements FuseOperations {
                 });
     }
 
-    /** In one directory, which is all that a store does. */
+    /** Supports renames within one directory only, which is all that a store needs. */
     @Override
     public int rename(String from, String to, int flags) {
         return answer(
@@ -376,7 +379,7 @@ final class LossyMount implements FuseOperations {
         return path == null ? -errno.einval() : sync(path, node(path));
     }
 
-    /** The top is no disk: what is in it was made by {@link #obey} and is durable. */
+    /** The root is not a disk. Its entries are created by {@link #obey} and need no sync. */
     private int sync(String path, @Nullable LossyNode node) {
         return answer(
                 () -> {

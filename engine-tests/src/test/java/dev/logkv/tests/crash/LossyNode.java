@@ -1,4 +1,4 @@
 package dev.logkv.tests.crash;
 
-/** What has a name in a {@link LossyDirectory}. */
+/** A file or subdirectory in a {@link LossyDirectory}. */
 sealed interface LossyNode permits LossyDirectory, LossyFile {}

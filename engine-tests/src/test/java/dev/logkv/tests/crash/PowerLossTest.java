@@ -29,23 +29,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The workloads of {@link CrashTest} on a real, mounted file system that loses power before its
- * n-th change, or whose n-th sync fails and which loses power soon after or at the end. The same
- * oracle judges what is left. So the kernel, with its page cache and what it writes of mappings and
- * when, is asked what the simulation only supposes.
+ * Tests recovery from power loss with a real kernel. Runs the {@link CrashTest} workloads on a FUSE
+ * file system that loses power before its n-th change, or fails its n-th sync and loses power soon
+ * afterwards or at the end. The simulation's crash oracle checks the surviving files. This tests
+ * the simulation's assumptions about the page cache and the writeback of memory mappings.
  */
 class PowerLossTest {
 
     private static final long SEED = Long.getLong("logkv.power.seed", 1);
 
-    /** One change or sync in so many. */
+    /** Injects a fault at one change or sync in this many. */
     private static final int STRIDE = Integer.getInteger("logkv.power.stride", 16);
 
-    /** The workload that is done, or all if it is empty. */
+    /** The name of the workload to run, or empty for all. */
     private static final String ONLY =
             System.getProperty("logkv.power.workload", "merges down the levels");
 
-    /** Behind the last change of all workloads. */
+    /** A change number that no workload reaches. */
     private static final int NEVER = Integer.MAX_VALUE;
 
     @TempDir Path directory;

@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A workload that was done in the simulation, to the end, before a {@link WorkloadWriter} does it
- * on another ground. So it is known what that has done when it has printed so many lines, and the
- * two grounds are held against each other.
+ * The reference output of a workload, from a complete run on the simulated file system. When a
+ * {@link WorkloadWriter} runs the same workload on a real file system, its output shows how far it
+ * got and must match the reference.
  *
- * @param workload that was done
- * @param lines of its history, and one for its end
+ * @param workload the workload that was run
+ * @param lines the lines of its history, followed by an end line
  */
 record Rehearsal(CrashWorkload workload, List<String> lines) {
 
@@ -48,27 +48,27 @@ record Rehearsal(CrashWorkload workload, List<String> lines) {
     }
 
     /**
-     * Judges what is left of the store of a writer that was killed, or has come to its end.
+     * Checks the store of a writer that was killed or has finished.
      *
-     * @param printed its lines, without {@link WorkloadWriter#BEGIN}
-     * @param choice decides what else is looked at, because not all can be
+     * @param printed the writer's output, without {@link WorkloadWriter#BEGIN}
+     * @param choice selects which additional checks run, since running all would take too long
      */
     void judgeDeath(List<String> printed, Ground left, long choice) {
         assertRehearsed(printed);
-        // Time may have passed since; when the next line is printed it has passed in any case.
+        // The clock may have advanced since the last line, at most to the time of the next one.
         String next = lines.get(Math.min(printed.size(), lines.size() - 1));
         History history = HistoryLines.read(workload, withoutEnd(printed));
         new CrashOracle(workload).check(left, true, choice, history, HistoryLines.millis(next));
     }
 
-    /** Judges what a loss of power left of a store whose writer has come to an end since. */
+    /** Checks the files that survived a power loss. The writer must have finished or failed. */
     void judgePowerLoss(List<String> printed, Ground left, long choice) {
         History history = HistoryLines.read(workload, withoutEnd(printed));
         long nowMillis = HistoryLines.millis(printed.getLast());
         new CrashOracle(workload).check(left, false, choice, history, nowMillis);
     }
 
-    /** Fails if another ground and the simulation do not make the same of the same seed. */
+    /** Fails if the output of a real run is not a prefix of the simulation's output. */
     void assertRehearsed(List<String> printed) {
         assertThat(printed)
                 .as("what another ground makes of the seed")
@@ -81,7 +81,7 @@ record Rehearsal(CrashWorkload workload, List<String> lines) {
                 : lines;
     }
 
-    /** Returns whether a line is the last one that a writer prints of a workload. */
+    /** Returns whether a line is a writer's last line for a workload. */
     static boolean isEnd(String line) {
         String text = line.substring(line.indexOf(' ') + 1);
         return text.equals(WorkloadWriter.END) || text.startsWith(WorkloadWriter.FAILED);

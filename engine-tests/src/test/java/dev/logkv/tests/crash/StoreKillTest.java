@@ -21,18 +21,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real JVMs that write and are killed by {@code SIGKILL}, after the n-th acknowledgement or while
- * they recover. What was acknowledged must be there, whatever its durability, and of what was not
- * only the one step that each thread had under way, whole or not at all.
+ * Tests recovery after {@code SIGKILL} of a real, multi-threaded JVM, either after the n-th
+ * acknowledged write or during recovery. Every acknowledged write must survive, whatever its
+ * durability. Beyond those, only each thread's one write in progress may appear, and only
+ * atomically.
  *
- * <p>{@code logkv.kill.count} is how many are killed, {@code logkv.kill.seed} decides when.
+ * <p>{@code logkv.kill.count} sets the number of kills, and {@code logkv.kill.seed} seeds their
+ * timing.
  */
 class StoreKillTest {
 
     private static final int KILLS = Integer.getInteger("logkv.kill.count", 6);
     private static final long SEED = Long.getLong("logkv.kill.seed", 1);
 
-    /** After so many kills a new store is begun, to keep recovery short. */
+    /** A new store is started after this many kills, to keep recovery short. */
     private static final int KILLS_PER_STORE = 10;
 
     private static final List<Long> SEGMENT_BYTES = List.of(4L << 10, 16L << 10, 256L << 10);
@@ -62,7 +64,7 @@ class StoreKillTest {
         assertThat(duringRecovery).isPositive();
     }
 
-    /** One store, and what its writers have done. */
+    /** A store whose process is killed repeatedly, with the model of its expected contents. */
     private static final class Victim {
         final Path directory;
         final long seed;
@@ -118,7 +120,7 @@ class StoreKillTest {
                     String.valueOf(steps[2]));
         }
 
-        /** What was printed before the kill is in the pipe still. */
+        /** Reads the output that is still in the pipe after the kill. */
         private void noteAll(ChildJvm child) {
             child.lines().forEach(this::note);
         }
@@ -131,7 +133,10 @@ class StoreKillTest {
             acknowledged[writer] = step;
         }
 
-        /** Returns how many steps were acknowledged since the last check. */
+        /**
+         * Checks the store against the model, and returns the number of steps acknowledged since
+         * the last check.
+         */
         int check(String kill) {
             int count = 0;
             Options options = Options.builder().segmentBytes(segmentBytes).build();
@@ -147,7 +152,7 @@ class StoreKillTest {
                     }
                     acknowledged[writer] = steps[writer];
                 }
-                store.put(new byte[] {(byte) 0xff}, new byte[0]); // takes writes
+                store.put(new byte[] {(byte) 0xff}, new byte[0]); // still writable
             }
             return count;
         }

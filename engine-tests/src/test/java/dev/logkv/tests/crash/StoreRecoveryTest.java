@@ -24,6 +24,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests two recovery cases: a torn tail before a preallocated segment, and a power loss during the
+ * first open after a kill during store creation.
+ */
 class StoreRecoveryTest {
 
     private static final Path STORE = Path.of("/store");
@@ -61,7 +65,7 @@ class StoreRecoveryTest {
         crashed.assertNothingLeaked();
     }
 
-    /** The name of a file that a dead process made is there for all, and durable for nobody. */
+    /** A file that a killed process created is visible, but its directory entry is not durable. */
     @Test
     void open_killedWhileCreatingThenPowerLostWhileOpening_opens() throws IOException {
         List<CrashImage> killed = new ArrayList<>();

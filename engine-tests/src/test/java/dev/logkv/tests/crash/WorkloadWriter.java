@@ -20,32 +20,32 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Does workloads of the crash tests in a real directory, one for each line that it reads: seed,
- * directory and name, with tabs between. All calls come from its main thread, in an order that
- * follows from the seed.
+ * A child process that runs crash-test workloads in a real directory. Each input line requests one
+ * workload: seed, directory and name, separated by tabs. All file operations run on the main
+ * thread, in an order that the seed determines.
  *
- * <p>It prints {@link HistoryLines}, and one when the workload has come to its end, or how it
- * failed.
+ * <p>It prints {@link HistoryLines}, and a final line that reports completion or the failure.
  */
 final class WorkloadWriter {
 
     /** Printed before a workload begins. */
     static final String BEGIN = "begin";
 
-    /** Printed, behind the time, when a workload has ended. */
+    /** Printed after the time when a workload completes. */
     static final String END = "end";
 
     /**
-     * Printed, behind the time, when the store refused something and was closed, with the reason.
+     * Printed after the time, with the exception, when an operation failed and the store was
+     * closed.
      */
     static final String FAILED = "failed";
 
-    // Not System.out: a line is one write, so that it is there whole or not at all.
+    // Not System.out: each line must be a single write, so that a kill cannot tear it.
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
 
     private WorkloadWriter() {}
 
-    /** Does workloads until there are no more lines. */
+    /** Runs workloads until standard input ends. */
     public static void main(String[] args) throws IOException {
         WorkloadWriter writer = new WorkloadWriter();
         BufferedReader in =
@@ -60,7 +60,7 @@ final class WorkloadWriter {
         }
     }
 
-    /** Returns the line that has a workload done in a directory. */
+    /** Returns the input line that requests a workload in a directory. */
     static String line(CrashWorkload workload, Path directory) {
         return "%s\t%s\t%s".formatted(workload.seed(), directory, workload.name());
     }
@@ -101,7 +101,7 @@ final class WorkloadWriter {
         try {
             out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            Runtime.getRuntime().halt(1); // the test has gone
+            Runtime.getRuntime().halt(1); // the test has exited
         }
     }
 }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * What one thread of {@link KillableWriter} does: step n follows from seed, thread and n alone, so
- * that the test knows what must be there. Each thread has keys of its own, in the default bucket
- * and in another one; a batch puts into both.
+ * The deterministic writes of one {@link KillableWriter} thread. Step n depends only on the seed,
+ * the thread and n, so the test can compute the expected contents. Each thread has its own keys in
+ * two buckets, and its batches write to both.
  */
 final class WriterScript {
 
@@ -32,7 +32,7 @@ final class WriterScript {
         return writer;
     }
 
-    /** Takes a step in the store. */
+    /** Applies a step to the store. */
     void run(long step, LogKV store) {
         SplittableRandom random = random(step);
         Durability durability = random.nextInt(4) == 0 ? Durability.SYNC : Durability.BUFFERED;
@@ -54,7 +54,7 @@ final class WriterScript {
         }
     }
 
-    /** Takes the same step in maps; keys are as {@link ByteBuffer}s. */
+    /** Applies the same step to the model, which is one map per bucket. */
     void run(long step, Map<ByteBuffer, byte[]> first, Map<ByteBuffer, byte[]> second) {
         SplittableRandom random = random(step);
         random.nextInt(4);
@@ -80,7 +80,7 @@ final class WriterScript {
         return new byte[] {(byte) writer, (byte) random.nextInt(KEYS)};
     }
 
-    /** Says which step wrote it; a few are longer than a segment. */
+    /** Returns a value that starts with the step number. A few values are larger than a segment. */
     private static byte[] value(long step, SplittableRandom random) {
         int bytes = random.nextInt(60) == 0 ? random.nextInt(12 << 10) : random.nextInt(200);
         byte[] value = new byte[Long.BYTES + bytes];

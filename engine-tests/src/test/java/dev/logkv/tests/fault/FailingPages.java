@@ -30,9 +30,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a store whose pages cannot be read, in code that is compiled. A file that was cut off under
- * its mapping gives the same signal as a device that fails; with its end back, the device is well
- * again. Prints a line for everything that is wrong, and in the end how many reads have failed.
+ * The child process of {@link FailingPagesTest}: reads a store with unreadable memory-mapped pages,
+ * from JIT-compiled code. Truncating a mapped file raises the same signal as a disk read error, and
+ * restoring its tail ends the fault. Prints a line for each wrong result, and finally the numbers
+ * of failed reads.
  */
 final class FailingPages {
 
@@ -61,9 +62,9 @@ final class FailingPages {
     }
 
     /**
-     * Makes stores and reads them while their files fail.
+     * Creates stores and reads them while their files are truncated.
      *
-     * @param args directory, seed, and in how many stores a file fails
+     * @param args the directory, the seed and the number of stores
      */
     public static void main(String[] args) throws IOException {
         FailingPages pages = new FailingPages(Long.parseLong(args[1]));
@@ -163,7 +164,7 @@ final class FailingPages {
         }
     }
 
-    /** Does something while one of the files has no end, from some page on. */
+    /** Runs an action while a random file of one kind is truncated at a random page boundary. */
     private void withoutEnd(Path directory, String kind, Runnable action) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
@@ -269,7 +270,9 @@ final class FailingPages {
         return ByteBuffer.allocate(12).putInt(0x6b657900).putLong(key).array();
     }
 
-    /** Of each length: in a few bytes, over pages, and long enough to be in a segment of values. */
+    /**
+     * Returns a value: mostly small, but sometimes several pages long and stored in the value log.
+     */
     private static byte[] value(int key) {
         byte[] value = new byte[key % 50 == 0 ? 9_000 : key % 7 * 40 + 8];
         new SplittableRandom(key).nextBytes(value);

@@ -11,13 +11,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A device that cannot read some pages, under code of each compiler. See {@link FailingPages}. */
+/**
+ * Tests that a read of an unreadable memory-mapped page throws an I/O exception, rather than
+ * crashing the JVM or returning wrong data. Runs {@link FailingPages} under both JIT compilers, C1
+ * and C2.
+ */
 class FailingPagesTest {
 
     private static final long SEED = Long.getLong("logkv.pages.seed", 1);
     private static final int STORES = Integer.getInteger("logkv.pages.stores", 1);
 
-    /** So that everything is compiled soon, and before it is needed. */
+    /** JVM options that compile the read path early and synchronously. */
     private static final List<String> COMPILED =
             List.of(
                     "-Xbatch",

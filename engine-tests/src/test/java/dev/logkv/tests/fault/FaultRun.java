@@ -24,15 +24,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One workload with one fault, and what the store makes of it: nothing that was acknowledged is
- * lost, a poisoned log acknowledges nothing, reads go on, nothing stays open, and the store can be
- * opened again when the fault is gone.
+ * Runs one workload with one injected file system fault. Checks that no acknowledged write is lost,
+ * a read-only store acknowledges nothing, reads keep working, no resource leaks, and the store
+ * reopens once the fault is cleared.
  */
 final class FaultRun {
 
     private static final Set<FileOperation> ALL = EnumSet.allOf(FileOperation.class);
 
-    /** Images of one crash after the fault. */
+    /** The maximum number of images per simulated crash after the fault. */
     private static final int IMAGES_MAX = 6;
 
     private final CrashWorkload workload;
@@ -61,7 +61,7 @@ final class FaultRun {
                         StoreAccess::submit);
     }
 
-    /** Returns whether the fault came to pass. */
+    /** Runs the workload and returns whether the fault was triggered. */
     boolean withFault(int nth, Faults.Kind kind, boolean forEver) {
         try (fs) {
             if (forEver) {
@@ -122,7 +122,7 @@ final class FaultRun {
         assertThat(driver.read()).isEqualTo(history.readable(visible, clock.millis()));
     }
 
-    /** Crashes here, once, after the action in which the fault came to pass and nobody was told. */
+    /** Simulates a crash, once, after an action that succeeded although the fault was triggered. */
     private void judgeUnnoticed() {
         if (!judgedUnnoticed && !judged && fs.faults().injected() > 0) {
             judgedUnnoticed = true;
@@ -130,7 +130,7 @@ final class FaultRun {
         }
     }
 
-    /** Crashes here, once, after the first action that failed; and at the end in any case. */
+    /** Simulates a crash, once, after the first failed action. Closing always simulates another. */
     private void judge() {
         if (!judged) {
             judged = true;
@@ -138,7 +138,7 @@ final class FaultRun {
         }
     }
 
-    /** Crashes here; without a fault so far there is nothing new to see. */
+    /** Checks the crash images of the current state. Skipped until the fault has been triggered. */
     private void judgeImages() {
         if (fs.faults().injected() == 0) {
             return;
@@ -166,7 +166,7 @@ final class FaultRun {
         judgeImages();
     }
 
-    /** The same machine goes on: what it shows of a file may never have reached the device. */
+    /** Reopens without a reboot, so the page cache may show data that never reached the disk. */
     private void reopenAndWrite() {
         fs.faults().clear();
         SimulatedStore store =

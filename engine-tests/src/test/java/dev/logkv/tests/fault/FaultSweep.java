@@ -7,19 +7,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
-/** All calls of one workload, or some of them, fail in one way. */
+/**
+ * Injects one kind of fault into the file system calls of a workload, with a separate {@link
+ * FaultRun} for each call that it tries.
+ */
 public record FaultSweep(CrashWorkload workload, Faults.Kind kind, boolean forEver) {
 
     /**
-     * One call in so many is tried, and others by each sweep; 1 for all. It is always 1 where a
-     * store is created, which every workload begins with.
+     * Tries one call in this many on average, and different ones in each sweep; 1 tries all. The
+     * workload that only creates a store always uses 1, since every workload starts that way.
      */
     private static final int STRIDE = Integer.getInteger("logkv.fault.stride", 211);
 
-    /** Far more than any of the workloads makes, so that the sweep ends by itself. */
+    /** Far more calls than any workload makes; a guard against an endless sweep. */
     private static final int CALLS_MAX = 10_000;
 
-    /** Returns the sweeps of a workload: each way to fail, once and for ever. */
+    /** Returns a workload's sweeps: each kind of fault, both transient and permanent. */
     public static List<FaultSweep> allOf(CrashWorkload workload) {
         List<FaultSweep> all = new ArrayList<>();
         for (Faults.Kind kind : Faults.Kind.values()) {
@@ -29,13 +32,13 @@ public record FaultSweep(CrashWorkload workload, Faults.Kind kind, boolean forEv
         return all;
     }
 
-    /** Makes some calls fail, each in a run of its own, and returns how many. */
+    /** Runs the sweep with the default stride, and returns the number of runs. */
     int run() {
         return run(workload.actions().isEmpty() ? 1 : STRIDE);
     }
 
     /**
-     * Makes one call in so many fail.
+     * Fails one call in {@code stride} on average, and returns the number of runs.
      *
      * @param stride 1 for every call
      */

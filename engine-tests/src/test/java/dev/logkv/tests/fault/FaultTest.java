@@ -34,12 +34,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Fails every call to the file system in turn, and looks at what the store does with it. */
+/**
+ * Tests the handling of I/O errors and a full disk by failing the file system calls of the crash
+ * workloads in turn. No acknowledged write may be lost.
+ */
 class FaultTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.fault.seed", 3);
 
-    /** How many faults are injected at least; every workload is swept once in any case. */
+    /** The minimum number of faults to inject. Every workload is swept at least once. */
     private static final long FAULTS_MIN = Long.getLong("logkv.fault.count", 100);
 
     private static final @Nullable String ONLY = System.getProperty("logkv.crash.workload");
@@ -71,7 +74,7 @@ class FaultTest {
         assertThat(ONLY != null || runs.sum() >= FAULTS_MIN).isTrue();
     }
 
-    /** The first writes of the group are in the file already when a later one fails. */
+    /** The group's first writes are already in the log when a later one fails. */
     @Test
     void laterWriteOfLargeGroupFails_earlierOnesAreNotSaidToBeRefused() {
         List<List<Change>> writes = new ArrayList<>();
@@ -99,7 +102,7 @@ class FaultTest {
                 driver.perform(new StoreAction.Write(writes.getFirst(), Durability.BUFFERED));
                 before++;
             }
-            // The first part of the group takes two calls, of which the second has its beginning.
+            // The group's first part takes two write calls; the second writes its start.
             String active = driver.db().stats().segments().getLast().file() + ".*";
             fs.faults().failOnce(EnumSet.of(FileOperation.WRITE), active, 3, Faults.Kind.IO_ERROR);
             assertThatThrownBy(() -> driver.perform(new StoreAction.Group(writes)))
@@ -128,7 +131,7 @@ class FaultTest {
             SimulatedStore store = SimulatedStore.open(fs, options, FIRST_SEED, new VirtualClock());
             long used = empty - fs.freeBytes();
             fs.limit(used + 26 * Options.SEGMENT_BYTES_MIN);
-            // Without a flush, which gives space back, it is known how much fits.
+            // Flushes reclaim space, so disable them to know exactly how much fits.
             fs.faults().failFrom(EnumSet.of(FileOperation.CREATE), ".*table", 1, NO_SPACE);
             int written = 0;
             for (LogKVException refusal = null; refusal == null; ) {

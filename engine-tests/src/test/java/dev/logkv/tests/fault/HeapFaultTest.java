@@ -6,9 +6,9 @@ import dev.logkv.tests.seeded.PatchedEngine;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lets the heap run out at allocations of the write path, on callers and in the background: what
- * fails before the log fails the write alone; what fails behind it leaves a store that is right or
- * read-only, and right when it is opened again; and nobody waits for ever.
+ * Injects {@code OutOfMemoryError} at the heap allocations of the write path, on calling and
+ * background threads. A failure before the log append fails only that write. A later failure leaves
+ * the store correct or read-only, and correct after reopening. No caller may hang.
  */
 class HeapFaultTest {
 

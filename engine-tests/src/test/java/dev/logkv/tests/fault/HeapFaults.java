@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Lets the heap run out at the n-th allocation of the engine, and at some that follow at once, as
- * those of whoever handles the first. Classes of the engine are given a call before each
- * instruction that allocates, and before each call of a collection or a future of the JDK, which
- * may. One thread at a time, and one in each class loader.
+ * Throws {@code OutOfMemoryError} at the engine's n-th heap allocation, and optionally at the next
+ * few, which hits the error handlers too. It instruments the engine's bytecode with a hook before
+ * each allocating instruction and each JDK call that may allocate, such as those of collections and
+ * futures.
+ *
+ * <p>Not thread-safe. The state is static, so only one instance per class loader can be active.
  */
 public final class HeapFaults implements MemoryFaults {
 
@@ -41,7 +43,9 @@ public final class HeapFaults implements MemoryFaults {
         this.inRow = inRow;
     }
 
-    /** Lets so many allocations in a row fail, from one on; both count from 1. */
+    /**
+     * Fails {@code inRow} consecutive allocations, starting with the {@code nth}, counted from 1.
+     */
     public static HeapFaults from(long nth, int inRow) {
         calls = 0;
         failFrom = nth;
@@ -72,7 +76,7 @@ public final class HeapFaults implements MemoryFaults {
                                         .collect(Collectors.joining(" < ")));
     }
 
-    /** Returns a class of the engine that calls {@link #allocate}. */
+    /** Returns an engine class, instrumented to call {@link #allocate}. */
     public static byte[] instrument(byte[] bytes) {
         ClassFile classFile = ClassFile.of();
         return classFile.transformClass(

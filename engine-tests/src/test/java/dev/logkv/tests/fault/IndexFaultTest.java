@@ -14,9 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lets every allocation of an index fail in turn. The log has everything, so the index is built
- * again and nobody notices; what fails before the log fails the write alone; what fails for ever
- * makes the store read-only, with the reason.
+ * Fails each off-heap allocation of a memtable in turn. A failure before the log append fails only
+ * that write. After the append, the memtable is rebuilt from the log and the write succeeds. A
+ * permanent failure makes the store read-only, with the reason.
  */
 class IndexFaultTest {
 
@@ -29,7 +29,7 @@ class IndexFaultTest {
         quiet.close();
     }
 
-    /** Runs out of memory at one call, or from one call on. */
+    /** An allocator that fails the n-th call, and optionally all later ones. */
     private static final class FailingAllocator implements MemoryAllocator, MemoryFaults {
 
         private final long nth;

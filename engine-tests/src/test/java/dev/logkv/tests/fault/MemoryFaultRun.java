@@ -19,7 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Does actions while memory runs out, and checks the store after each failure and at the end. */
+/**
+ * Runs store actions with injected allocation failures, and compares the store with the write
+ * history after failures and at the end.
+ */
 public final class MemoryFaultRun {
 
     private static final long SEED = 9;
@@ -55,7 +58,7 @@ public final class MemoryFaultRun {
                         StoreAccess::submit);
     }
 
-    /** Does all actions with faults. */
+    /** Runs all actions with the given faults. */
     public static MemoryFaultRun of(MemoryFaults faults, List<StoreAction> actions) {
         MemoryFaultRun run = new MemoryFaultRun(faults);
         try (SimulatedFileSystem _ = run.fs) {
@@ -67,9 +70,9 @@ public final class MemoryFaultRun {
     }
 
     /**
-     * Returns enough small writes for an index to grow several times, and for a few segments.
+     * Returns enough small writes to grow a memtable several times and to fill a few segments.
      *
-     * @param groups whether some come from several threads at once
+     * @param groups whether to include group commits of concurrent writes
      */
     public static List<StoreAction> writes(boolean groups) {
         List<StoreAction> actions = new ArrayList<>();
@@ -96,17 +99,17 @@ public final class MemoryFaultRun {
         return actions;
     }
 
-    /** Returns how many indexes were built again. */
+    /** Returns the number of memtables that were rebuilt. */
     int rebuilt() {
         return rebuilt;
     }
 
-    /** Returns how many actions failed. */
+    /** Returns the number of failed actions. */
     public int failed() {
         return failed;
     }
 
-    /** Returns whether the store was read-only at last. */
+    /** Returns whether the store was read-only after the last action. */
     public boolean isReadOnly() {
         return readOnly;
     }

@@ -3,33 +3,34 @@ package dev.logkv.tests.fault;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import java.lang.foreign.Arena;
 
-/** Which allocations fail while a store is at work. One prints what it does. */
+/**
+ * A plan of allocation failures for a {@link MemoryFaultRun}. Its {@code toString} describes the
+ * plan for failure messages.
+ */
 interface MemoryFaults {
 
-    /** Returns what gives indexes their memory. */
+    /** Returns the allocator for memtables. */
     default MemoryAllocator allocator() {
         return Arena::allocate;
     }
 
-    /** An action begins. */
+    /** Called before each action. */
     default void arm() {}
 
-    /** The action has ended. */
+    /** Called after each action. */
     default void disarm() {}
 
-    /** No allocation fails any more. */
+    /** Stops injecting failures. */
     void stop();
 
-    /** Returns whether they go on until they are stopped. */
+    /** Returns whether allocations keep failing until {@link #stop} is called. */
     boolean areForEver();
 
-    /**
-     * Returns whether files may stay open: where whoever cleans up after one failure meets another.
-     */
+    /** Returns whether files may leak, because the cleanup after one failure can hit another. */
     default boolean mayLeak() {
         return false;
     }
 
-    /** Returns whether any has failed. */
+    /** Returns whether any allocation has failed. */
     boolean happened();
 }

@@ -13,7 +13,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A wall clock that jumps, forward and back. What expires does so at a stored absolute time. */
+/**
+ * Tests time-to-live expiry when the wall clock jumps forward or backward. Entries store an
+ * absolute expiry time.
+ */
 class StoreClockTest {
 
     private static final byte[] KEY = {1};
@@ -53,7 +56,7 @@ class StoreClockTest {
         assertThat(store.get(KEY)).isEqualTo(OLD);
     }
 
-    /** The second scan skips all expired entries at once, and then records a gap among them. */
+    /** The second scan skips all expired entries at once, then records a skip hint among them. */
     @Test
     void scan_clockSetBackAfterSkippingPastALiveKey_findsTheUnexpiredEntries() {
         for (int i = 0; i < 100; i++) {
@@ -73,7 +76,7 @@ class StoreClockTest {
         assertThat(store.asMap(KeyCodec.ofBytes(), Codec.ofBytes())).hasSize(80);
     }
 
-    /** Until it was merged away nothing but its time says that it is not there. */
+    /** Until a flush or compaction drops an expired entry, only the clock hides it. */
     @Test
     void get_clockSetBackBeforeItWasMergedAway_followsTheClock() {
         store.put(KEY, NEW, HOUR);
@@ -87,7 +90,7 @@ class StoreClockTest {
         assertThat(store.get(KEY)).isEqualTo(NEW);
     }
 
-    /** Neither the value that has expired, nor the older one that it had overwritten. */
+    /** Neither the expired value nor the older value that it overwrote may reappear. */
     @Test
     void get_clockSetBackAfterItWasMergedAway_neverReturns() {
         store.put(KEY, OLD);

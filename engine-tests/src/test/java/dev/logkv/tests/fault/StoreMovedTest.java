@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store whose directory is moved while it is open. */
+/**
+ * Tests moving the directory of an open store. The store must become read-only, lose no data, and
+ * leave a new store at the old path untouched.
+ */
 class StoreMovedTest {
 
     @TempDir private Path temp;

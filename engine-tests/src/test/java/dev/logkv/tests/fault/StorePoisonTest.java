@@ -30,7 +30,11 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who waits for a flush or a merge, or reads, when the store turns read-only or an index fails. */
+/**
+ * Tests flushes, compactions, stalled writes and open cursors during failures: a failed log sync
+ * (which poisons the log and makes the store read-only), a failed manifest write, or a failed
+ * memtable allocation.
+ */
 class StorePoisonTest {
 
     private static final Set<FileOperation> FORCE = Set.of(FileOperation.FORCE);
@@ -40,10 +44,10 @@ class StorePoisonTest {
     private final QuietLog quiet = new QuietLog();
     private final List<Event> events = new ArrayList<>();
 
-    /** How many allocations of memory for indexes are still to fail. */
+    /** The number of memtable allocations that will still fail. */
     private int failingAllocations;
 
-    /** Whether the log fails, too, after two flushes have failed. */
+    /** Whether log syncs also start to fail after two failed flushes. */
     private boolean poisonedToo;
 
     @AfterEach
@@ -81,7 +85,7 @@ class StorePoisonTest {
                 && event instanceof Event.TaskFailed failed
                 && failed.task().equals("flush")
                 && failed.failures() == 2) {
-            // Not of segments that are being prepared: to be refused one does not poison the log.
+            // Not segments in preparation: their failure does not poison the log.
             fs.faults().failFrom(FORCE, ".*log", 1, Faults.Kind.IO_ERROR);
         }
     }
@@ -90,7 +94,7 @@ class StorePoisonTest {
         return Options.builder().syncInterval(Duration.ofMillis(100));
     }
 
-    /** Whichever force fails, the caller is told. */
+    /** The caller gets an exception, whichever fsync fails. */
     @Test
     void flush_logPoisonedMeanwhile_failsWithTheReason() {
         int failed = 0;
@@ -111,7 +115,7 @@ class StorePoisonTest {
         assertThat(failed).isGreaterThan(3);
     }
 
-    /** Writers wait for a flush that fails again and again, and then the log is poisoned too. */
+    /** A writer is stalled by a flush that keeps failing, and then the log is poisoned too. */
     @Test
     void put_stoppedWhenTheLogIsPoisoned_isRefused() {
         poisonedToo = true;
@@ -158,7 +162,7 @@ class StorePoisonTest {
         fs.assertNothingLeaked();
     }
 
-    /** The tables of edits that could not be written go when the next edit can. */
+    /** The tables of failed manifest edits are deleted after the next successful edit. */
     @Test
     void flush_manifestFailsForAWhile_leavesNoTablesBehind() throws IOException {
         SimulatedStore store = open(Options.builder(), TreeShape.of(1 << 20));
@@ -173,7 +177,10 @@ class StorePoisonTest {
         fs.assertNothingLeaked();
     }
 
-    /** What they leave when the store is closed keeps its numbers, if the device is full then. */
+    /**
+     * The numbers of tables left over from failed edits are not reused after a reopen on a full
+     * disk.
+     */
     @Test
     void open_tablesLeftOnAFullDevice_givesTheirNumbersToNobody() throws IOException {
         SimulatedStore store = open(Options.builder(), TreeShape.of(1 << 20));

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writers before a device that is slower than they are: slowed, then stopped at the memory bound,
- * and refused when that takes too long. Nothing is lost, readers do not notice.
+ * Tests write stalls on a slow disk. Writers are first throttled, then stalled at the memory
+ * budget, and fail after the stall timeout. No data is lost, and reads are unaffected.
  */
 class StoreSlowDeviceTest {
 
@@ -106,7 +106,7 @@ class StoreSlowDeviceTest {
                 device.permit(1);
             }
             if (written % 2_000 == 0) {
-                device.permit(1); // a table is synced as slowly as that
+                device.permit(1); // allow one table sync
             }
         }
         assertThat(db.stats().tree().pausedMicros()).isPositive();
@@ -119,7 +119,9 @@ class StoreSlowDeviceTest {
         checkAll();
     }
 
-    /** What was written before may be lost with the power for as long as nobody syncs it. */
+    /**
+     * Sync must not wait for a write stall, because earlier writes are not durable until it runs.
+     */
     @Test
     void sync_writersWaitForMemory_doesNotWaitWithThem() {
         List<SimulatedStore> stores = new ArrayList<>();
@@ -184,7 +186,9 @@ class StoreSlowDeviceTest {
         assertThat(refusals).isNotEmpty().allMatch(message -> message.contains("bulk load"));
     }
 
-    /** In the middle of a flush, which does not go on before this returns. */
+    /**
+     * Stalls the writers and returns how long a sync takes. Runs inside a flush, which it blocks.
+     */
     private static long syncWhileFull(SimulatedStore store) {
         assertThatThrownBy(
                         () -> {

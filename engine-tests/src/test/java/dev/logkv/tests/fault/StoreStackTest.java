@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A program that calls without end, as a cycle in its data can have it do, and goes on after it.
+ * Tests {@code StackOverflowError} inside a write, as runaway recursion in an application can
+ * cause. The store must release its lock, stay writable and keep all acknowledged writes.
  */
 class StoreStackTest {
 
@@ -107,8 +108,8 @@ class StoreStackTest {
         }
     }
 
-    /** What overflows may be stored or not. The next thread stores the same. */
-    @SuppressWarnings("InfiniteRecursion") // that is what it is for
+    /** The put that overflows may or may not be stored. The next thread repeats it. */
+    @SuppressWarnings("InfiniteRecursion") // intentional
     private void nest(LogKV db) {
         db.put(key(acknowledged), key(-acknowledged));
         acknowledged++;

@@ -33,12 +33,15 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Background work that fails, as the user of the store sees it. */
+/**
+ * Tests how failures of background tasks appear through the public API: retries with backoff,
+ * events, metrics, and the switch to read-only after repeated failures.
+ */
 class StoreSupervisionTest {
 
     private static final String SUPPLY = "segment-supply";
 
-    /** As the policy of a store says: given up with so many failures in a row. */
+    /** The number of consecutive failures after which the store stops retrying a task. */
     private static final int FAILURES_MAX = 8;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
@@ -75,7 +78,7 @@ class StoreSupervisionTest {
     void prepare_failsOnce_isTriedAgainAndToldOf() {
         try (LogKV store = open()) {
             fs.faults().failOnce(Set.of(FileOperation.ALLOCATE), ".*", 1, Faults.Kind.IO_ERROR);
-            put(store); // enough to have the next segment prepared
+            put(store); // triggers preparation of the next segment
             scheduler.runUntilIdle();
             assertThat(events)
                     .singleElement()
@@ -127,7 +130,7 @@ class StoreSupervisionTest {
                             reason -> assertThat(reason).contains(SUPPLY, "output error"));
             assertAllWritesAreRefused(store);
             fs.faults().clear();
-            assertAllWritesAreRefused(store); // it was promised that nothing is retried
+            assertAllWritesAreRefused(store); // read-only is permanent
             checkAll(store);
         }
         reopen();
@@ -189,7 +192,7 @@ class StoreSupervisionTest {
         }
     }
 
-    /** Its log can still be relied on, and so can what was acknowledged. */
+    /** The log is still healthy, so acknowledged writes must still become durable. */
     @Test
     void readOnly_afterAnotherTaskWasGivenUp_stillSyncsWhatWasWritten() {
         try (LogKV store = open("/store", 1 << 20, Arena::allocate)) {
@@ -233,7 +236,7 @@ class StoreSupervisionTest {
         }
     }
 
-    /** Every allocation of an index in turn, once each. */
+    /** Fails each memtable allocation in turn, one per run. */
     @Test
     void index_outOfMemory_isBuiltAgainFromTheLog() {
         int rebuilt = 0;
@@ -290,7 +293,7 @@ class StoreSupervisionTest {
         reopen();
     }
 
-    /** Memory for indexes of which one allocation fails. */
+    /** A memtable allocator that fails one allocation. */
     private static final class FailingMemory implements MemoryAllocator {
         private int left = Integer.MAX_VALUE;
 

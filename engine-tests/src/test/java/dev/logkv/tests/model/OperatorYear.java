@@ -27,8 +27,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * A seeded year in the life of a store: each day has some writes and one operational event, while
- * readers and feeds stay open. Every call must give the model's answer or a documented error.
+ * Simulates a year of operating a store, from a seed. Each day has some writes and one operational
+ * event, such as a backup, restore, crash or repair, while read-only stores and change feeds stay
+ * open. Every call must match the model or fail with a documented error.
  */
 public final class OperatorYear {
 
@@ -69,7 +70,7 @@ public final class OperatorYear {
     private final YearBackups backups;
     private final List<YearFollower> followers;
 
-    /** Earlier times may also have been shown by a wrong clock. */
+    /** Times before this one are ambiguous, because a wrong clock may also have shown them. */
     private long trustedFromMillis;
 
     private OperatorYear(long seed) {
@@ -235,7 +236,7 @@ public final class OperatorYear {
         site.run(2_000);
     }
 
-    /** Followers that have missed nothing survive any idle time. */
+    /** Followers that have caught up must survive any idle period. */
     private void idleWeeks() {
         site.db().sync();
         site.run(2_000);
@@ -278,7 +279,7 @@ public final class OperatorYear {
         site.delete(COPY);
     }
 
-    /** A copy whose backup job still names production's repository. */
+    /** Simulates a staging copy whose backup job still points to the production repository. */
     private void stagingCopy() throws IOException {
         if (random.nextBoolean()) {
             site.db().checkpoint(COPY);
@@ -293,7 +294,7 @@ public final class OperatorYear {
         site.delete(COPY);
     }
 
-    /** A job goes wrong, and the copy from before it is put back; both outcomes are backed up. */
+    /** Simulates a failed job and a rollback to an earlier file copy. Both states are backed up. */
     private void rollBackToCopy() throws IOException {
         copyClosedStore();
         Map<String, String> before = new TreeMap<>(site.model);
@@ -348,7 +349,9 @@ public final class OperatorYear {
         return repair;
     }
 
-    /** A bit flips on disk while nothing runs. The store keeps working until the operator acts. */
+    /**
+     * Flips a bit while the store is closed. The store must keep working until the operator acts.
+     */
     private void corruptStore() throws IOException {
         site.db().close();
         followers.forEach(YearFollower::close);

@@ -30,13 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random operations over the whole API against {@code ModelStore}: the same stream under every set
- * of options, on the simulation, and a shorter one on the real disk.
+ * Compares the whole API with {@code ModelStore}, an in-memory model, under random operations. Each
+ * stream of operations runs under every option set on the simulated file system, and one stream
+ * also runs on the real disk.
  *
- * <p>System properties: {@code logkv.model.operations} is how many operations there are in all,
- * {@code logkv.model.deleteHeavy} how many delete-heavy streams, {@code logkv.model.seed} the first
- * seed. A failure prints the two properties that run its test alone: {@code logkv.model.seed} and
- * {@code logkv.model.numbers}, the numbers of the operations.
+ * <p>System properties: {@code logkv.model.operations} is the total number of operations, {@code
+ * logkv.model.deleteHeavy} the number of delete-heavy streams, and {@code logkv.model.seed} the
+ * first seed. A failure prints the two properties that reproduce it: {@code logkv.model.seed} and
+ * {@code logkv.model.numbers}, the numbers of the operations to run.
  */
 class StoreModelTest {
 
@@ -51,7 +52,7 @@ class StoreModelTest {
 
     private static final int DISK_OPERATIONS = Effort.of(600, 4_000);
 
-    /** Runs while a failure is shrunk. */
+    /** The maximum number of runs to shrink a failure. */
     private static final int ATTEMPTS_MAX = 400;
 
     private static final List<ModelOptions> SETS = ModelOptions.sets(hasLz4());
@@ -96,7 +97,10 @@ class StoreModelTest {
         }
     }
 
-    /** Runs one stream under all options. Power is lost in every other stream only; see there. */
+    /**
+     * Runs one stream under all option sets. Only even seeds include power losses; for odd seeds,
+     * the output must be the same under every set.
+     */
     private static void runAll(long seed, List<Integer> numbers) {
         boolean powerLosses = seed % 2 == 0;
         RandomOperations operations = new RandomOperations(seed, powerLosses);
@@ -124,7 +128,7 @@ class StoreModelTest {
         return new SimulatedHome(seed, options.options(), options.shape());
     }
 
-    /** Whether the module is there that compresses with LZ4. */
+    /** Returns whether the LZ4 module is available. */
     private static boolean hasLz4() {
         return ServiceLoader.load(BlockCompressor.class).stream()
                 .anyMatch(provider -> provider.get().id() == Compression.LZ4.id());

@@ -29,7 +29,7 @@ final class YearBackups {
     /** Restores aim at this many of the latest points in time; older ones are mostly pruned. */
     private static final int RECENT = 80;
 
-    /** What production contained at a time that the clock showed correctly. */
+    /** The contents of the production store at a time when the clock was correct. */
     private record Point(long millis, Map<String, String> content) {}
 
     private final YearSite site;
@@ -49,12 +49,12 @@ final class YearBackups {
         repository().keepLog(STORE, 1 << 30);
     }
 
-    /** Remembers the present for later restores. */
+    /** Records the current time and contents, as a target for later restores. */
     void notePoint() {
         points.add(new Point(site.clock.millis(), new TreeMap<>(site.model)));
     }
 
-    /** A backup that succeeds can be restored, whatever the repository went through before. */
+    /** Creates a backup and checks that it restores, whatever happened to the repository before. */
     void create() throws IOException {
         site.db().sync();
         scheduled.put(repository().create(STORE, NONE).number(), new TreeMap<>(site.model));
@@ -62,7 +62,10 @@ final class YearBackups {
         site.count("backup restored");
     }
 
-    /** Follows the store through some work and an idle time, whose middle must be restorable. */
+    /**
+     * Runs a continuous backup during some work and an idle period. The middle of the idle period
+     * must be restorable.
+     */
     void follow(Runnable work, boolean isClockTrusted) throws IOException {
         site.db().sync();
         List<Long> numbers = new ArrayList<>();

@@ -128,7 +128,7 @@ final class YearFollower implements AutoCloseable {
         }
     }
 
-    /** A second consumer of the name would take changes away from this one. */
+    /** Checks that the feed's name is locked, since a second consumer would steal changes. */
     void checkNameIsTaken() {
         if (feed != null && !mayFail) {
             assertThatThrownBy(() -> site.db().changes(kind.name(), FeedStart.now()))

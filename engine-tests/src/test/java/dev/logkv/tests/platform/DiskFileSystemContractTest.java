@@ -3,6 +3,7 @@ package dev.logkv.tests.platform;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
 
+/** Runs the file system contract tests on the real disk. */
 class DiskFileSystemContractTest extends FileSystemContract {
 
     @Override

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What every file system does, the real one and the simulation. */
+/**
+ * The contract tests that every implementation of the engine's {@link FileSystem} must pass: files,
+ * memory mappings, renames and locks. Each subclass supplies one implementation.
+ */
 abstract class FileSystemContract {
 
     @TempDir Path temp;
@@ -243,7 +246,10 @@ abstract class FileSystemContract {
         }
     }
 
-    /** Large enough that it is taken out of the page tables, where there are such. */
+    /**
+     * The range is large enough for the sync to drop it from the page tables, where that is
+     * supported.
+     */
     @Test
     void force_largePartOfAMapping_leavesBytesAsTheyAre() throws IOException {
         int length = 1 << 20;
@@ -377,7 +383,7 @@ abstract class FileSystemContract {
                 .isInstanceOf(LogKVException.Locked.class)
                 .hasMessageContaining("by this process")
                 .hasMessageContaining(directory.path().toString());
-        second.close(); // which has no lock to let go of
+        second.close(); // must not release the lock
         assertThatThrownBy(directory::lock).isInstanceOf(LogKVException.Locked.class);
         directory.close();
         directory.close();
@@ -397,7 +403,7 @@ abstract class FileSystemContract {
             assertThat(Thread.interrupted()).isTrue();
         }
         assertThat(contentOf("f")).isEqualTo("012ab567cd");
-        directory.sync(); // for which the directory must still be locked
+        directory.sync(); // fails if the lock was lost
     }
 
     @Test

@@ -5,7 +5,10 @@ import dev.logkv.LogKVException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Opens a store, says so or why not, and closes it when its input ends. */
+/**
+ * A child process that holds a store's lock. It opens the store, prints {@link #OPEN} or the lock
+ * error, and closes the store when its standard input ends.
+ */
 final class LockHolder {
 
     static final String OPEN = "open";
@@ -17,7 +20,7 @@ final class LockHolder {
             store.put(new byte[] {1}, new byte[] {2});
             System.out.println(OPEN);
             while (System.in.read() >= 0) {
-                // Waits for the end.
+                // Wait for the end of the input.
             }
         } catch (LogKVException.Locked e) {
             System.out.println(e.getMessage());

@@ -3,6 +3,7 @@ package dev.logkv.tests.platform;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.MemoryFileSystem;
 
+/** Runs the file system contract tests on the file system of in-memory stores. */
 class MemoryFileSystemContractTest extends FileSystemContract {
 
     @Override

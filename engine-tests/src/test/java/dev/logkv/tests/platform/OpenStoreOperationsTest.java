@@ -25,7 +25,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operations that depend on the system's file rules; {@link OtherSystemsTest} repeats them. */
+/**
+ * Tests feeds, backups, checkpoints, compaction and repair where they depend on the operating
+ * system's rules for open and mapped files. {@link OtherSystemsTest} repeats them with the rules of
+ * Windows and macOS.
+ */
 class OpenStoreOperationsTest {
 
     @TempDir private Path temp;

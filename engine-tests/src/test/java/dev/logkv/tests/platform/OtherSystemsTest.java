@@ -25,8 +25,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Runs tests that use the real disk again, in a JVM whose file system has the rules of Windows or
- * macOS. {@code -Dlogkv.systems.tests} is {@code all}, or a regular expression for {@code
+ * Reruns tests that use the real disk in a child JVM whose file system imitates Windows or macOS.
+ * {@code -Dlogkv.systems.tests} selects the tests: {@code all}, or a regular expression for {@code
  * Class#method}.
  */
 class OtherSystemsTest {
@@ -35,7 +35,7 @@ class OtherSystemsTest {
             "(OpenStoreOperationsTest|DiskFileSystemContractTest|ChangeFeedTest#bulkLoad"
                     + "|StoreLockTest#sync).*";
 
-    /** Tests that need Linux itself, or a rule that the system lacks. */
+    /** Returns the tests to skip, because they need Linux or a feature that the system lacks. */
     private static List<String> inapplicable(StandIn system) {
         // They mount file systems, change users, read /proc, or instrument the JVM.
         List<String> tests =
@@ -48,7 +48,7 @@ class OtherSystemsTest {
                                 "CallKillTest",
                                 "StoreLincheckTest"));
         if (system == StandIn.WINDOWS) {
-            // They replace, delete or move what is open.
+            // They replace, delete or move open files.
             tests.addAll(
                     List.of(
                             "DiskFileSystemContractTest#rename_ontoAnother",

@@ -5,7 +5,10 @@ import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.SimulatedFileSystem;
 import org.junit.jupiter.api.Nested;
 
-/** The simulation with and without its account of what is durable. */
+/**
+ * Runs the file system contract tests on the simulated file system, with and without crash
+ * simulation.
+ */
 class SimulatedFileSystemContractTest {
 
     @Nested

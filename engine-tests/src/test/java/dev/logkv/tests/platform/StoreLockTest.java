@@ -17,7 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One directory, opened twice: by two processes, and twice by this one. */
+/**
+ * Tests the lock that prevents a second writer from opening a store, from the same process or
+ * another. Also tests that a writer notices when its lock file is deleted.
+ */
 class StoreLockTest {
 
     private static final byte[] KEY = {1};
@@ -61,7 +64,7 @@ class StoreLockTest {
                         .isInstanceOf(LogKVException.Locked.class)
                         .hasMessageEndingWith("is already open: by this process");
             }
-            // To try must not have dropped the lock against other processes, as POSIX would.
+            // The attempts must not release the lock, as closing any descriptor does on POSIX.
             try (ChildJvm other = startHolder()) {
                 assertThat(other.line()).contains("process " + ProcessHandle.current().pid() + " ");
             }
@@ -72,7 +75,7 @@ class StoreLockTest {
         }
     }
 
-    /** Whoever deletes it lets others in. */
+    /** Deleting the lock file lets another process open the store. */
     @Test
     void putSynced_lockFileWasDeleted_isNotAcknowledgedAndTheStoreIsReadOnly() throws IOException {
         Options synced = Options.builder().durability(Durability.SYNC).build();

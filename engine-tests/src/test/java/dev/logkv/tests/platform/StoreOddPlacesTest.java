@@ -14,27 +14,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Stores in places that small devices and containers have. Each is made for one JVM, in mounts that
- * nobody else sees and that end with it. Only root may make them, on Linux.
+ * Tests opening a store on the unusual mounts of embedded devices and containers. Each test runs a
+ * child JVM in a private mount namespace. Requires root on Linux, and is skipped otherwise.
  */
 class StoreOddPlacesTest {
 
     @TempDir Path temp;
 
-    /** As below a read-only root of squashfs or under autofs: such a directory refuses a sync. */
+    /** The parent directory rejects fsync, as on a read-only squashfs root or under autofs. */
     @Test
     void open_onAMountPointInADirectoryThatCannotBeSynced_works() throws IOException {
         assertOpens(Path.of("/proc/fs"), "mount -t tmpfs tmpfs /proc/fs");
         assertOpens(Path.of("/proc/fs/some/store"), "mount -t tmpfs tmpfs /proc/fs");
     }
 
-    /** Nothing is free there by its figures, and nothing is taken. */
+    /** The file system reports zero bytes both free and used. */
     @Test
     void open_onADeviceWithoutASize_works() throws IOException {
         assertOpens(temp.resolve("store"), "mount -t tmpfs -o size=0 tmpfs " + temp);
     }
 
-    /** There is neither /proc nor a table of mounts, and the file system has no mount point. */
+    /** The chroot has no /proc and no mount table, so the file system has no known mount point. */
     @Test
     void open_inAnotherRootDirectoryWithNothingMounted_works() throws IOException {
         Path root = Files.createDirectory(temp.resolve("root"));
@@ -67,7 +67,7 @@ class StoreOddPlacesTest {
         try {
             return new ProcessBuilder(all).start().onExit().join().exitValue() == 0;
         } catch (IOException e) {
-            return false; // there is no such command
+            return false; // not installed
         }
     }
 }

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Root works on the store of a service, which has to be able to open it afterwards. */
+/**
+ * Tests file ownership when root opens or repairs a store that belongs to a service user. All files
+ * must belong to that user afterwards. Skipped unless run as root.
+ */
 class StoreOwnerTest {
 
     private static final int SERVICE = 65_534;

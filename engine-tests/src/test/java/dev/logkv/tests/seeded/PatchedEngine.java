@@ -28,9 +28,10 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine with a mistake in it, and the test kit and its tests on top: all classes of LogKV once
- * more, in a class loader of their own, one source file of them compiled with a change. So the
- * engine itself needs no switch that turns a mistake on.
+ * A class loader with a modified copy of the engine, for mutation testing and fault injection. It
+ * reloads all LogKV classes, including the test kit and the tests, with one engine source file
+ * recompiled to contain a bug, or with instrumented bytecode. The engine therefore needs no
+ * switches for test bugs.
  */
 public final class PatchedEngine extends ClassLoader {
 
@@ -46,20 +47,20 @@ public final class PatchedEngine extends ClassLoader {
         this.instrument = instrument;
     }
 
-    /** Returns the engine as it is. */
+    /** Returns the unmodified engine. */
     static PatchedEngine withoutBug() {
         return new PatchedEngine(Map.of(), bytes -> bytes);
     }
 
-    /** Returns the engine with {@link HeapFaults}. */
+    /** Returns the engine, instrumented by {@link HeapFaults}. */
     public static PatchedEngine withHeapFaults() {
         return new PatchedEngine(Map.of(), HeapFaults::instrument);
     }
 
     /**
-     * Compiles a mistake into the engine.
+     * Returns the engine with a bug compiled in.
      *
-     * @throws IllegalStateException if it does not fit the source, or does not compile
+     * @throws IllegalStateException if the bug does not match the source or does not compile
      */
     static PatchedEngine with(SeededBug bug) throws IOException {
         Path path = SOURCES.resolve(bug.source());
@@ -68,9 +69,9 @@ public final class PatchedEngine extends ClassLoader {
     }
 
     /**
-     * Compiles a mistake, and returns the class path of a JVM that has the engine with it.
+     * Compiles a bug, and returns a class path for a child JVM that runs the engine with it.
      *
-     * @param directory for the classes that are different
+     * @param directory receives the modified classes
      */
     public static String classPathWith(SeededBug bug, Path directory) throws IOException {
         for (Map.Entry<String, byte[]> type : with(bug).patched.entrySet()) {
@@ -81,7 +82,7 @@ public final class PatchedEngine extends ClassLoader {
         return directory + File.pathSeparator + System.getProperty("java.class.path");
     }
 
-    /** Runs a suite on it, and returns what that found, or null. */
+    /** Runs a {@link SmallSuite} on this engine, and returns its failure, or null if it passes. */
     public @Nullable Throwable run(String suite) {
         Consumer<String> suites = newSuites();
         try {
@@ -94,8 +95,8 @@ public final class PatchedEngine extends ClassLoader {
         }
     }
 
-    /** A new one each time: {@link SmallSuite} as this loader knows it. */
-    @SuppressWarnings("unchecked") // the other loader's class is none of ours, its interface is
+    /** Returns a new instance of this loader's copy of {@link SmallSuite}. */
+    @SuppressWarnings("unchecked") // both loaders share only the JDK interface
     private Consumer<String> newSuites() {
         try {
             var constructor = loadClass(SmallSuite.class.getName()).getDeclaredConstructor();
@@ -173,7 +174,7 @@ public final class PatchedEngine extends ClassLoader {
                 URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
-    /** A source file with a change. */
+    /** An in-memory source file with the modified text. */
     private static final class Source extends SimpleJavaFileObject {
 
         private final String text;
@@ -189,7 +190,7 @@ public final class PatchedEngine extends ClassLoader {
         }
     }
 
-    /** Keeps what is compiled in memory. */
+    /** A file manager that keeps the compiled classes in memory. */
     private static final class Classes extends ForwardingJavaFileManager<JavaFileManager> {
 
         private final Map<String, ByteArrayOutputStream> written = new HashMap<>();

@@ -6,14 +6,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * A known mistake, as a change of one source file of the engine, and the suites that have to notice
- * it.
+ * A deliberate bug for mutation testing: a replacement in one source file of the engine, and the
+ * test suites that must detect it.
  *
- * @param name what the engine does wrong, in words
- * @param source the file, under the packages of the engine: {@code log/Log.java}
- * @param correct what the file says, at exactly one place
- * @param wrong what it says instead
- * @param caughtBy names for {@link SmallSuite}, the first one that should notice it first
+ * @param name a description of the wrong behavior
+ * @param source the file, relative to the engine's root package, such as {@code log/Log.java}
+ * @param correct the original code, which must occur exactly once in the file
+ * @param wrong the code that replaces it
+ * @param caughtBy the names of {@link SmallSuite}s, tried in order until one fails
  */
 public record SeededBug(
         String name, String source, String correct, String wrong, List<String> caughtBy) {

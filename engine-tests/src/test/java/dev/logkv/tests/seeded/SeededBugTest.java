@@ -14,15 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests of the tests: the engine is compiled with one known mistake after the other, and the suites
- * have to notice each. As they are with the engine as it is, they must find nothing.
+ * Mutation tests: compiles the engine with one seeded bug at a time, and checks that a test suite
+ * detects it. The same suites must pass on the unmodified engine.
  */
 class SeededBugTest {
 
-    /** One mistake in so many is tried, and as many suites without one; 1 for all. */
+    /**
+     * Tries one bug in this many. 1 tries all bugs, and runs all suites on the unmodified engine.
+     */
     private static final int STRIDE = Integer.getInteger("logkv.bugs.stride", 33);
 
-    /** If set, only the mistake with this name is tried. */
+    /** If set, only the bug with this name is tried. */
     private static final @Nullable String ONLY = System.getProperty("logkv.bugs.name");
 
     private final List<String> missed = new ArrayList<>();
@@ -44,7 +46,7 @@ class SeededBugTest {
         assertThat(noticed.sum()).isEqualTo(bugs.size()).isPositive();
     }
 
-    /** Those that are not tried this time, too. */
+    /** Includes the bugs that the stride skips. */
     @Test
     void bugs_all_fitTheirSourcesAndCompile() {
         inParallel(

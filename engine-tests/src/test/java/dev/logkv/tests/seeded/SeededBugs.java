@@ -3,7 +3,10 @@ package dev.logkv.tests.seeded;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The mistakes that the suites have to notice, the cheapest to notice first in each list. */
+/**
+ * The catalog of deliberate bugs that {@link SeededBugTest} compiles into the engine, grouped by
+ * subsystem. In each group, the cheapest to detect come first.
+ */
 public final class SeededBugs {
 
     private SeededBugs() {}
@@ -33,7 +36,7 @@ public final class SeededBugs {
                 .orElseThrow(() -> new IllegalArgumentException("there is no bug " + name));
     }
 
-    /** What is acknowledged is not there, or not as it was. */
+    /** Bugs that lose or alter acknowledged writes. */
     private static List<SeededBug> ofTheLog() {
         return List.of(
                 SeededBug.of(
@@ -118,7 +121,7 @@ public final class SeededBugs {
                         "crash rolls"));
     }
 
-    /** A bulk load is not in its place among the other writes. */
+    /** Bugs that misorder a bulk load relative to other writes. */
     private static List<SeededBug> ofLoads() {
         return List.of(
                 SeededBug.of(
@@ -129,7 +132,7 @@ public final class SeededBugs {
                         "model"));
     }
 
-    /** What a crash left is not read as it must be. */
+    /** Bugs in log recovery after a crash. */
     private static List<SeededBug> ofRecovery() {
         return List.of(
                 SeededBug.of(
@@ -209,7 +212,7 @@ public final class SeededBugs {
                         "faults puts, durable"));
     }
 
-    /** Which files count is not what the manifest says, or not what it has to say. */
+    /** Bugs that make the manifest disagree with the live files. */
     private static List<SeededBug> ofTheManifest() {
         return List.of(
                 SeededBug.of(
@@ -281,7 +284,7 @@ public final class SeededBugs {
                         "damage of the manifest"));
     }
 
-    /** A table is not durable when it has to be, or not read as it was written. */
+    /** Bugs that leave a table unsynced or read it incorrectly. */
     private static List<SeededBug> ofTables() {
         return List.of(
                 SeededBug.of(
@@ -340,7 +343,7 @@ public final class SeededBugs {
                         "model"));
     }
 
-    /** A merge forgets too much, or too little. */
+    /** Bugs that make compaction drop too much or too little. */
     private static List<SeededBug> ofMerging() {
         return List.of(
                 SeededBug.of(
@@ -382,7 +385,7 @@ public final class SeededBugs {
                         "crash merges in steps"));
     }
 
-    /** A value that tables point to goes, or was never there for sure, or is another one. */
+    /** Bugs that delete a value in the value log, leave it unsynced, or read the wrong one. */
     private static List<SeededBug> ofLargeValues() {
         return List.of(
                 SeededBug.of(
@@ -441,7 +444,7 @@ public final class SeededBugs {
                         "damage of values"));
     }
 
-    /** A transaction does not see what it has to, or is written though others were faster. */
+    /** Bugs that give a transaction wrong reads or miss a conflict. */
     private static List<SeededBug> ofTransactions() {
         return List.of(
                 SeededBug.of(
@@ -482,7 +485,7 @@ public final class SeededBugs {
                         "transactions"));
     }
 
-    /** A copy of an open store is not what it was, or the original forgets what the copy has. */
+    /** Bugs that make a checkpoint incomplete, or let it contain writes that the source loses. */
     private static List<SeededBug> ofCopies() {
         return List.of(
                 SeededBug.of(
@@ -505,7 +508,7 @@ public final class SeededBugs {
                         "crash copied while open"));
     }
 
-    /** What somebody still reads of the log is gone, or torn. */
+    /** Bugs that lose or tear parts of the log that a consumer still needs. */
     private static List<SeededBug> ofHolds() {
         return List.of(
                 SeededBug.of(
@@ -534,7 +537,7 @@ public final class SeededBugs {
                         "readers"));
     }
 
-    /** A backup does not have all of what it names, or a restored store has not. */
+    /** Bugs that leave a backup or a restored store incomplete. */
     private static List<SeededBug> ofBackups() {
         return List.of(
                 SeededBug.of(

@@ -31,19 +31,27 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The suites in small, by their names: {@code crash} or {@code faults} with the name of a workload,
- * {@code elsewhere} for crashes of a system whose forces leave mappings alone, {@code damage of the
- * log}, {@code of tables}, {@code of values} or {@code of the manifest}, {@code model}, {@code
- * transactions}, either of these two after {@code delete-heavy}, {@code holds}, {@code readers} of
- * the log, {@code backups made}, {@code deleted} or {@code restored}, {@code year} with a seed, and
- * {@code heap} where the engine has {@link HeapFaults}. What a suite finds it throws. Made by name,
- * in a class loader of its own: see {@link PatchedEngine}.
+ * Runs a reduced test suite by name, and throws if it fails. {@link PatchedEngine} instantiates it
+ * reflectively in its own class loader. The names are:
+ *
+ * <ul>
+ *   <li>{@code crash} or {@code faults}, followed by the name of a workload
+ *   <li>{@code elsewhere} and a workload: crashes on a system where fsync does not cover writes to
+ *       memory mappings
+ *   <li>{@code damage}, followed by {@code of the log}, {@code of tables}, {@code of values} or
+ *       {@code of the manifest}
+ *   <li>{@code model} or {@code transactions}, optionally preceded by {@code delete-heavy}
+ *   <li>{@code holds}, or {@code readers} for readers of the log
+ *   <li>{@code backups}, followed by {@code made}, {@code deleted} or {@code restored}
+ *   <li>{@code year}, followed by a seed
+ *   <li>{@code heap}, for an engine instrumented by {@link HeapFaults}
+ * </ul>
  */
 final class SmallSuite implements Consumer<String> {
 
     private static final long SEED = 1;
 
-    /** A stream with large values. */
+    /** A seed whose operations include large values. */
     private static final long MODEL_SEED = 3;
 
     private static final int MODEL_OPERATIONS = 2_000;
@@ -91,7 +99,7 @@ final class SmallSuite implements Consumer<String> {
                 new DamageTest().open_anyRecordZeroed_isRefusedOrCutAsTheWitnessesSay();
             }
             case "of tables" ->
-                    // Not zeroed sectors: those break entries, which is noticed without checksums.
+                    // Not zeroed sectors: they break parsing even without checksums.
                     new TreeDamageTest().read_anyByteOfAnyTableFlipped_isRightOrNamesTheTable();
             case "of values" ->
                     new TreeDamageTest().read_anyByteOfAnyValueFlipped_isRightOrNamesTheSegment();
@@ -140,10 +148,12 @@ final class SmallSuite implements Consumer<String> {
         }
     }
 
-    /** Every allocation of one part in {@link #HEAP_STRIDE}; prime, so that it meets all places. */
+    /**
+     * Fails one allocation in {@link #HEAP_STRIDE}. The default is prime, to reach all call sites.
+     */
     private static void heap() {
         List<StoreAction> actions = MemoryFaultRun.writes(false);
-        // A class that fails to initialize is lost to its JVM: all of them are there before.
+        // Initialize all classes first, because a failed initializer is never retried.
         MemoryFaultRun.of(HeapFaults.from(Long.MAX_VALUE - 1, 1), actions);
         int runs = 0;
         int failed = 0;

@@ -9,7 +9,10 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files of an in-memory store take memory, so overwritten values must not pile up. */
+/**
+ * Tests that an in-memory store reclaims overwritten values promptly, since its files occupy
+ * memory.
+ */
 class InMemoryGarbageTest {
 
     private static final int BUDGET_BYTES = 32 << 20;
@@ -26,7 +29,7 @@ class InMemoryGarbageTest {
                 for (int i = 0; i < keys; i++) {
                     db.put(key(random.nextInt(keys)), value);
                 }
-                // Twice the budget, because writers are slowed, not stopped, when compaction lags.
+                // Twice the budget, because writers are only throttled when compaction lags.
                 assertThat(db.stats().diskBytes()).isLessThan(2L * BUDGET_BYTES + 4L * LIVE_BYTES);
             }
         }

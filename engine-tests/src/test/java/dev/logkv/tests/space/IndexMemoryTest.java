@@ -10,14 +10,17 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the log is divided where the indexes over it may take only so much memory. */
+/**
+ * Tests that log segments are sized to suit a small memory budget, so that memtables stay within it
+ * without excessive flushes.
+ */
 class IndexMemoryTest {
 
     private static final int BATCHES = 4_000;
     private static final int BATCH_ENTRIES = 50;
     private static final int FLUSHES_MAX = 100;
 
-    /** A segment whose index is full from the beginning would hold one batch. */
+    /** If a memtable were full from the start, each segment would hold only one batch. */
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void segments_ofTinyEntries_areFullBeforeTheirIndexes(int budgetMib) {

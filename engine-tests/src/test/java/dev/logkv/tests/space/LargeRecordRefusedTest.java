@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A record needs a longer segment than the one that is prepared, and the device refuses it
- * half-way: the file that was to be replaced is gone then, and the log must not go on in it.
+ * Tests a full disk while the preallocated next segment is being replaced by a larger one for an
+ * oversized record. The preallocated file is already gone by then, and the log must not continue in
+ * it.
  */
 class LargeRecordRefusedTest {
 

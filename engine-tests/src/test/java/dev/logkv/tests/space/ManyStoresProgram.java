@@ -8,21 +8,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Opens many stores with one entry each. Once they are idle it prints how many threads work for
- * them and how much memory they take, in bytes, and then closes them.
+ * The child process of {@link ManyStoresTest}: opens many stores with one entry each. Once they are
+ * idle, it prints the number of engine threads and the stores' memory use in bytes, and closes
+ * them.
  */
 final class ManyStoresProgram {
 
     private ManyStoresProgram() {}
 
     /**
-     * Opens them and prints the figures.
+     * Opens the stores and prints the measurements.
      *
-     * @param args {@code DIRECTORY STORES THREADS}: prints nothing before there are so few threads
+     * @param args {@code DIRECTORY STORES THREADS}; the program waits until at most {@code THREADS}
+     *     engine threads remain
      */
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[0]);
-        try (LogKV first = open(directory, 0)) { // with all classes that a store needs
+        try (LogKV first = open(directory, 0)) { // warm-up: loads the classes
             first.flush();
         }
         long before = memoryBytes();
@@ -50,7 +52,9 @@ final class ManyStoresProgram {
                 .count();
     }
 
-    /** Returns the resident memory without the page cache, or 0 where the system does not say. */
+    /**
+     * Returns the resident memory without the page cache, or 0 if the system does not report it.
+     */
     private static long memoryBytes() throws IOException {
         System.gc();
         Path status = Path.of("/proc/self/status");

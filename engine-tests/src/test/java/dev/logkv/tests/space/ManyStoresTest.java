@@ -18,12 +18,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores of one JVM share what they need. */
+/**
+ * Tests that many stores in one JVM share background threads and a memory budget, and that each
+ * uses little memory and disk space.
+ */
 class ManyStoresTest {
 
     private static final int STORES = 100;
 
-    /** With what the JVM takes for more compiled code; a buffer of a megabyte in each is more. */
+    /** Allows for additional JIT-compiled code, but not for a 1 MB buffer per store. */
     private static final long MEMORY_BYTES_MAX = STORES * (400L << 10);
 
     private static final long DISK_BYTES_MAX = STORES * (400L << 10);

@@ -32,18 +32,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What happens to tables, memtables and their files when flushes and merges have replaced them:
- * they stay for whoever has pinned them, and for point reads that still use them.
+ * Tests the lifetime of tables, memtables and their files after flushes and compactions replace
+ * them. They must stay readable while a cursor, snapshot or point read uses them, and be deleted
+ * afterwards.
  *
- * <p>A get asks for the time between finding a value and copying it. That is where the clock of
- * these tests replaces the tables under it.
+ * <p>A get reads the clock between finding a value and copying it. The test clock uses that call to
+ * replace the tables in the middle of the get.
  */
 class ReleasedTablesTest {
 
     private static final int KEYS = 1_000;
     private static final List<byte[]> SOME = List.of(key(1), key(500), key(999));
 
-    /** Generous: only a file that is never deleted needs it. */
+    /** A generous timeout, reached only if a file is never deleted. */
     private static final long HANG_SECONDS = 60;
 
     @TempDir Path directory;
@@ -62,10 +63,10 @@ class ReleasedTablesTest {
         store.close();
     }
 
-    /** Runs something once, in the thread that has set it, when that asks for the time. */
+    /** A clock that runs an action once, when the thread that set it next reads the time. */
     private static final class TrapClock implements InstantSource {
 
-        @SuppressWarnings("ThreadLocalUsage") // one clock for each store of a test
+        @SuppressWarnings("ThreadLocalUsage") // one clock per test
         private final ThreadLocal<@Nullable Runnable> trap = new ThreadLocal<>();
 
         private final AtomicInteger sprung = new AtomicInteger();
@@ -207,7 +208,7 @@ class ReleasedTablesTest {
         assertThat(StampedValue.number(key(expected), cursor.valueSegment())).isEqualTo(version);
     }
 
-    /** Brings everything into new tables. */
+    /** Rewrites all data into new tables. */
     private void replaceEverything() {
         store.put(key(KEYS), key(KEYS));
         store.deleteRange(Range.from(key(KEYS)));
@@ -238,7 +239,7 @@ class ReleasedTablesTest {
         return files().stream().filter(name -> name.endsWith(".table")).collect(Collectors.toSet());
     }
 
-    /** The log and the tables. */
+    /** Returns the names of the log segments and tables. */
     private Set<String> files() {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/** A real file system of a few megabytes, mounted for one test. Only root may. */
+/**
+ * A real file system of a few megabytes, mounted for one disk-full test. Requires root on Linux.
+ */
 final class SmallDevice implements AutoCloseable {
 
     private final Path root;
 
-    /** The file that it is in, or null for memory. */
+    /** The backing image file, or null for tmpfs. */
     private final @Nullable Path image;
 
     private SmallDevice(Path root, @Nullable Path image) {
@@ -20,7 +22,7 @@ final class SmallDevice implements AutoCloseable {
         this.image = image;
     }
 
-    /** Mounts one in memory, or ends the test with a message that says why not. */
+    /** Mounts a tmpfs, or skips the test if that fails. */
     static SmallDevice mount(long bytes) throws IOException {
         Path root = Files.createTempDirectory("logkv-small");
         if (!succeeds("mount", "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs", root.toString())) {
@@ -30,7 +32,7 @@ final class SmallDevice implements AutoCloseable {
         return new SmallDevice(root, null);
     }
 
-    /** Mounts one that copies on write, of 16 MiB at least, or ends the test as above. */
+    /** Mounts a btrfs (copy-on-write) image of at least 16 MiB, or skips the test if that fails. */
     static SmallDevice mountBtrfs(long bytes) throws IOException {
         Path root = Files.createTempDirectory("logkv-small");
         Path image = Files.createTempFile("logkv-small", ".btrfs");
@@ -50,7 +52,7 @@ final class SmallDevice implements AutoCloseable {
         try {
             return run(command) == 0;
         } catch (IOException e) {
-            return false; // there is no such command
+            return false; // not installed
         }
     }
 
@@ -58,7 +60,7 @@ final class SmallDevice implements AutoCloseable {
         return root;
     }
 
-    /** Has it finish what was begun: btrfs gives the space of a deleted file back only then. */
+    /** Syncs the file system. Only then does btrfs reclaim the space of deleted files. */
     void sync() throws IOException {
         if (run("sync", "-f", root.toString()) != 0) {
             throw new IOException("cannot sync " + root);
@@ -71,7 +73,7 @@ final class SmallDevice implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        // Lazily, so that a store which a failed test left open does not keep it mounted.
+        // A lazy unmount works even if a failed test left a store open.
         int exit = run("umount", "-l", root.toString());
         if (exit != 0) {
             throw new IOException("cannot unmount " + root);

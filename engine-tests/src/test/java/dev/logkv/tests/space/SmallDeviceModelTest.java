@@ -23,12 +23,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Stores with default options on small devices, beside a model: what is overwritten and deleted
- * makes room for what comes, as long as the data takes at most half of the device; and one that is
- * filled to the brim takes deletions, and is of use again after them.
+ * A randomized model test of stores with default options on small simulated disks. While live data
+ * takes at most half of the disk, all overwrites and deletions must succeed. A completely full
+ * store must still accept deletions, and be usable again after them.
  *
- * <p>{@code -Dlogkv.space.seeds} says how many devices there are, {@code -Dlogkv.space.seed} which
- * is the first.
+ * <p>{@code -Dlogkv.space.seeds} sets the number of runs, and {@code -Dlogkv.space.seed} the first
+ * seed.
  */
 class SmallDeviceModelTest {
 
@@ -37,7 +37,7 @@ class SmallDeviceModelTest {
 
     private static final long DEVICE_BYTES_MIN = 4 << 20;
 
-    /** How often each entry is written at most: enough for all levels to fill. */
+    /** The maximum number of writes per key, on average; enough to fill all levels. */
     private static final int ROUNDS_MAX = 25;
 
     private static final int[] VALUE_BYTES = {20, 100, 500, 2_000, 6_000};
@@ -56,7 +56,7 @@ class SmallDeviceModelTest {
         }
     }
 
-    /** One device, with one store. */
+    /** One run: a simulated disk, its store and the model. */
     private static final class Device {
 
         private final long seed;
@@ -113,7 +113,7 @@ class SmallDeviceModelTest {
                     valueBytes);
         }
 
-        /** Random operations on a number of keys, that all have to succeed. */
+        /** Runs random puts and deletions, all of which must succeed. */
         private void change(int operations) {
             LogKV db = store.db();
             for (int i = 0; i < operations; i++) {
@@ -160,7 +160,7 @@ class SmallDeviceModelTest {
             check();
         }
 
-        /** Deletions one by one, in any order; then all that is more than there was at first. */
+        /** Deletes random keys one by one, then all keys that were added to fill the disk. */
         private void deleteHalf() {
             int last = model.lastKey();
             for (int i = 0; i < keys; i++) {

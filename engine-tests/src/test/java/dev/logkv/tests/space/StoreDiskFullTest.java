@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A real device that fills up. */
+/**
+ * Tests a store on a small real file system that fills up. Writes must fail with {@code
+ * OutOfSpace}, lose nothing, and resume when space is freed.
+ */
 class StoreDiskFullTest {
 
     private static final long DEVICE_BYTES = 4 << 20;
@@ -32,8 +35,8 @@ class StoreDiskFullTest {
     private static final long FLOOR_BYTES = 1 << 20;
 
     /**
-     * Flushes and merges may use the floor, since they give space back: a merge begins where twice
-     * what it takes is free, and a flush may come in between.
+     * The minimum free space. Flushes and compactions may go below the floor, because they reclaim
+     * space: a compaction starts if twice its size is free, and a flush may run meanwhile.
      */
     private static final long LEFT_BYTES = FLOOR_BYTES / 2 - 2 * SEGMENT_BYTES;
 
@@ -74,7 +77,7 @@ class StoreDiskFullTest {
         }
     }
 
-    /** Without a floor, down to the last byte, and with others who take the space meanwhile. */
+    /** There is no free-space floor, and another file takes all remaining space. */
     @ParameterizedTest
     @EnumSource
     void put_onFullDevice_isRefusedUntilSpaceIsFreed(Durability durability) throws IOException {
@@ -86,7 +89,7 @@ class StoreDiskFullTest {
                     put(store, acknowledged++);
                 }
                 Path filler = fillUp(device);
-                // What was prepared before is taken in, and then no more.
+                // Writes succeed until the preallocated space is used up.
                 acknowledged = putUntilFull(store, acknowledged);
                 assertRefused(store, acknowledged);
                 assertThatThrownBy(() -> store.put(key(-1), new byte[1 << 20], durability))
@@ -129,13 +132,13 @@ class StoreDiskFullTest {
                 .build();
     }
 
-    /** Takes space, as somebody else on the device would. */
+    /** Uses up space, as another process would. */
     private static Path fill(SmallDevice device, long bytes) throws IOException {
         Path filler = device.root().resolve("filler");
         return Files.write(filler, new byte[(int) bytes]);
     }
 
-    /** Takes all the space, while the store may be preparing a segment. */
+    /** Uses up all space, possibly while the store is preallocating a segment. */
     private static Path fillUp(SmallDevice device) throws IOException {
         Path filler = device.root().resolve("filler");
         try (OutputStream out = Files.newOutputStream(filler)) {
@@ -149,8 +152,8 @@ class StoreDiskFullTest {
     }
 
     /**
-     * Puts until nothing fits any more, and merging gives nothing back. Returns how many entries
-     * there are now.
+     * Puts until the disk is full and compaction reclaims nothing more. Returns the number of
+     * entries.
      */
     private static int putUntilFull(LogKV store, int from) {
         int n = from;
@@ -178,7 +181,7 @@ class StoreDiskFullTest {
         }
     }
 
-    /** Puts alone or, now and then, in a batch that must not be found in part. */
+    /** Writes one entry, or sometimes a batch of two that must be atomic. */
     private static void put(LogKV store, int n) {
         if (n % 7 == 0) {
             store.write(batch -> batch.put(key(n), value(n)).put(twin(n), value(n)));

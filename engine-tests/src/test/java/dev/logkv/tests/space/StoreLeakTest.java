@@ -18,10 +18,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Cursors and snapshots that nobody closes. */
+/**
+ * Tests leak detection. When an unclosed cursor or snapshot is garbage collected, the store must
+ * report where it was opened and release what it pinned.
+ */
 class StoreLeakTest {
 
-    /** Collections until the garbage collector has noticed; one is nearly always enough. */
+    /** The maximum number of garbage collections to wait for; one is nearly always enough. */
     private static final int COLLECTIONS_MAX = 200;
 
     private static final byte[] KEY = {1};
@@ -72,7 +75,7 @@ class StoreLeakTest {
         assertThat(db.get(KEY)).isEqualTo(new byte[] {2});
     }
 
-    @SuppressWarnings("resource") // that is what this is about
+    @SuppressWarnings("resource") // the leak is intentional
     private void forgetCursor() {
         db.scan(Range.all()).next();
     }
@@ -95,7 +98,7 @@ class StoreLeakTest {
         assertThat(entries()).isEqualTo(1);
     }
 
-    @SuppressWarnings("resource") // that is what this is about
+    @SuppressWarnings("resource") // the leak is intentional
     private void forgetSnapshot() {
         db.snapshot();
     }
@@ -129,7 +132,7 @@ class StoreLeakTest {
     private Event.Leaked awaitLeak() {
         for (int i = 0; i < COLLECTIONS_MAX; i++) {
             System.gc();
-            db.stats(); // looks
+            db.stats(); // triggers the leak check
             for (Event event : events) {
                 if (event instanceof Event.Leaked leaked) {
                     return leaked;

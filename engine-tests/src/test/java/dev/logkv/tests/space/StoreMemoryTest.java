@@ -15,16 +15,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Point reads of a store whose tables do not fit into memory. */
+/**
+ * Tests how many explicit page cache loads the reads of a store issue, when its tables fit into
+ * memory and when they do not.
+ */
 class StoreMemoryTest {
 
     private static final int KEYS = 1_000;
     private static final int VALUE_BYTES = 100;
 
-    /** Of 16 KiB each. */
+    /** The maximum number of blocks, at 16 KiB each. */
     private static final int BLOCKS_MAX = 10;
 
-    /** Of 4 KiB each, as they are where tables do not fit. */
+    /** Bounds on the number of 4 KiB blocks, the size used if tables do not fit into memory. */
     private static final int COLD_BLOCKS_MIN = 25;
 
     private static final int COLD_BLOCKS_MAX = 35;
@@ -38,14 +41,14 @@ class StoreMemoryTest {
         SimulatedStore store = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock());
         fill(store.db());
         store.db().compact();
-        store.db().get(key(0)); // loads the index, whatever fits
+        store.db().get(key(0)); // always loads the index
         long before = fs.loads();
         for (int n = 0; n < KEYS; n++) {
             assertThat(store.db().get(key(n))).isEqualTo(value(n));
         }
         if (scarce) {
-            // What the index says of the block, and the block; for the key that a block begins with
-            // a page of the locator besides, or two; and now and then the fences.
+            // Each get loads the block's index entry and the block. A block's first key also needs
+            // one or two locator pages, and some gets load the fences.
             assertThat(fs.loads() - before - 2L * KEYS)
                     .isBetween((long) COLD_BLOCKS_MIN, 2L * COLD_BLOCKS_MAX + KEYS / 64 + 1);
         } else {
@@ -68,7 +71,7 @@ class StoreMemoryTest {
         for (int n = 0; n < KEYS; n++) {
             assertThat(store.db().get(absent(n))).isNull();
         }
-        // A page of the locator each, for full buckets two.
+        // One locator page per get, or two if the hash bucket is full.
         assertThat(fs.loads() - before).isBetween((long) KEYS, KEYS + KEYS / 2L);
 
         for (int n = 0; n < KEYS; n++) {
@@ -85,7 +88,7 @@ class StoreMemoryTest {
         SimulatedStore store = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock());
         fill(store.db());
         store.db().compact();
-        store.db().get(key(0)); // loads the index, whatever fits
+        store.db().get(key(0)); // always loads the index
         long before = fs.loads();
         store.db().get(key(1));
         assertThat(fs.loads()).isEqualTo(before);
@@ -98,7 +101,7 @@ class StoreMemoryTest {
         store.db().close();
     }
 
-    /** After opening nothing may be in memory, however much there is. */
+    /** After an open, the page cache may be cold even if memory is plentiful. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void read_afterOpening_loadsWhatItTouchesFirst(boolean scans) {
@@ -109,7 +112,7 @@ class StoreMemoryTest {
         store = SimulatedStore.open(fs, Options.defaults(), 2, clock);
         long before = fs.loads();
         readAll(store.db(), scans);
-        // The index, then the blocks and the pages of the locator in large pieces.
+        // The index, then the blocks and locator pages in large chunks.
         assertThat(fs.loads() - before).isBetween(2L, 2L + BLOCKS_MAX);
 
         before = fs.loads();
@@ -140,7 +143,7 @@ class StoreMemoryTest {
         store.flush();
     }
 
-    /** Returns a key between two that are there. */
+    /** Returns an absent key that sorts between two existing keys. */
     private static byte[] absent(int n) {
         return ByteBuffer.allocate(5).putInt(n).array();
     }

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a store does and keeps while nobody writes to it. */
+/**
+ * Tests an idle or nearly idle store. It must flush, compact and reclaim space by itself, shrink
+ * its log and memtable, and then run no background tasks.
+ */
 class StoreRestTest {
 
     private static final long SEED = 1;
@@ -102,7 +105,7 @@ class StoreRestTest {
         }
     }
 
-    /** Many programs write a line now and then for as long as they run. */
+    /** Many applications are never fully idle, but write a small amount continuously. */
     @Test
     void rest_littleIsWrittenAllTheTime_mergesWhatEachReadWouldMeet() {
         put(store, 0, 20_000);

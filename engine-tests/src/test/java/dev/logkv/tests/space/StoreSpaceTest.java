@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a store takes of the device and of the process, and that it gives it back. */
+/**
+ * Tests disk space use on the simulated file system: reclaiming obsolete files, space amplification
+ * of the value log, and flushes, compactions and recovery on a full disk.
+ */
 class StoreSpaceTest {
 
     private static final long SEED = 17;
@@ -97,7 +100,7 @@ class StoreSpaceTest {
         }
     }
 
-    /** The mapping of a deleted file keeps its space, so this counts mappings too. */
+    /** A deleted file uses space while it is mapped, so this also detects leaked mappings. */
     @Test
     void compact_withoutReaders_givesTheSpaceBackWhileTheStoreIsOpen() {
         fs.limit(1 << 20);
@@ -119,7 +122,7 @@ class StoreSpaceTest {
         store.db().compact();
         store.scheduler().advance(5_000);
         assertThat(fs.freeBytes()).isGreaterThan(held);
-        // As much as the keys that are new take, and the segment that may be prepared.
+        // Allows for the new keys and a preallocated segment.
         assertThat(fs.freeBytes()).isGreaterThan(before - (40 << 10));
         assertThat(store.db().stats().tree().releasableBytes()).isZero();
 
@@ -134,7 +137,10 @@ class StoreSpaceTest {
         StoreFiles.assertAllNeeded(fs);
     }
 
-    /** What a flush or a merge has written is of no use then, and takes space that others need. */
+    /**
+     * If the manifest edit fails, the output of a flush or compaction is garbage and must not pile
+     * up.
+     */
     @ParameterizedTest
     @ValueSource(strings = {".*.manifest.tmp", ".*.manifest.*"})
     void deviceFull_forTheManifestAlone_noAttemptLeavesMore(String names) throws IOException {
@@ -164,7 +170,7 @@ class StoreSpaceTest {
         }
     }
 
-    /** From a device with hardly any room to one with plenty, byte by byte. */
+    /** Sweeps the disk size in small steps, from barely enough to plenty. */
     @Test
     void deviceFull_anywhereInAFlushOrMerge_readsGoOnAndWritesResume() {
         int refused = 0;
@@ -176,7 +182,7 @@ class StoreSpaceTest {
         assertThat(refused).isGreaterThan(20);
     }
 
-    /** Returns whether anything was refused. */
+    /** Runs a workload on a disk of the given size, and returns whether it ran out of space. */
     private boolean fill(SimulatedFileSystem small, long room) {
         expected.clear();
         small.limit(room);
@@ -219,7 +225,10 @@ class StoreSpaceTest {
         }
     }
 
-    /** As below, with so much above the floor that what is overwritten can always go. */
+    /**
+     * Like {@link #flush_storeHasFilledTheDevice_makesRoom}, but with enough space above the floor
+     * to always reclaim overwritten data.
+     */
     @Test
     void put_storeHasFilledTheDeviceWithOldVersions_goesOn() {
         long floor = 512 << 10;
@@ -227,7 +236,7 @@ class StoreSpaceTest {
                 Options.builder().syncInterval(Duration.ZERO).freeSpaceFloor(floor).build();
         fs.limit(4 * floor);
         SimulatedStore store = SimulatedStore.open(fs, options, SEED, clock);
-        fs.limit(4 * floor - fs.freeBytes() + 3 * floor / 2); // others took the rest
+        fs.limit(4 * floor - fs.freeBytes() + 3 * floor / 2); // leaves little space
         for (int i = 0; i < 10_000; i++) {
             put(store.db(), 1);
         }
@@ -237,7 +246,9 @@ class StoreSpaceTest {
         fs.assertNothingLeaked();
     }
 
-    /** Merges need more than is left, but a deleted range gives its space back without them. */
+    /**
+     * There is too little space for a compaction, but a range deletion reclaims space without one.
+     */
     @Test
     void deleteRange_othersHaveTakenWhatMergesNeed_makesRoom() {
         long device = 1 << 20;
@@ -266,7 +277,10 @@ class StoreSpaceTest {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
-    /** Most of the log is overwritten. To make room by a flush takes room, which the floor has. */
+    /**
+     * Most of the log is obsolete. The flush that reclaims it needs space, which the floor
+     * reserves.
+     */
     @Test
     void flush_storeHasFilledTheDevice_makesRoom() {
         long segmentBytes = 256 << 10;
@@ -279,7 +293,7 @@ class StoreSpaceTest {
         fs.limit(8 * segmentBytes);
         SimulatedStore store = SimulatedStore.open(fs, options, TreeShape.of(1 << 20), SEED, clock);
         LogKV db = store.db();
-        fs.limit(8 * segmentBytes - fs.freeBytes() + 2 * segmentBytes); // others took the rest
+        fs.limit(8 * segmentBytes - fs.freeBytes() + 2 * segmentBytes); // leaves little space
         int puts = 0;
         while (tryTo(() -> put(db, 1)) && puts < 10_000) {
             puts++;
@@ -297,7 +311,7 @@ class StoreSpaceTest {
         StoreFiles.assertAllNeeded(fs);
     }
 
-    /** Also while all of it is overwritten again and again, in no order. */
+    /** Space amplification stays below 1.5 once idle, even after repeated random overwrites. */
     @Test
     void largeValues_whenNobodyWrites_takeHalfMoreThanWhatIsAliveAtMost() {
         long segmentBytes = 64 << 10;
@@ -324,7 +338,7 @@ class StoreSpaceTest {
 
         long live = Arrays.stream(bytes).sum();
         Stats stats = db.stats();
-        // The active segment and the prepared one are there whatever is stored.
+        // Exclude the active and the preallocated segment, which always exist.
         assertThat(stats.diskBytes() - 2 * segmentBytes).isLessThan(live * 3 / 2);
         assertThat(stats.tree().valueBytes()).isGreaterThan(live / 2);
         long moved = stats.tree().flushedBytes() + stats.tree().mergeWrittenBytes();
@@ -339,7 +353,10 @@ class StoreSpaceTest {
         StoreFiles.assertAllNeeded(fs);
     }
 
-    /** One in twelve values is overwritten, and a merge of the tables is small beside them. */
+    /**
+     * One value in twelve is overwritten. Compacting the tables is cheap compared with those
+     * values.
+     */
     @Test
     void largeValues_fewOverwrittenAndNobodyWrites_areKnownToBeDead() {
         int keys = 1_000;
@@ -370,7 +387,7 @@ class StoreSpaceTest {
                 .sum();
     }
 
-    /** Merges are small where most bytes are values, and only they tell which are dead. */
+    /** Only compaction finds dead values, and it is cheap when most bytes are in the value log. */
     @Test
     void largeValues_underLoad_giveTheirSegmentsBack() {
         int keys = 150;
@@ -389,7 +406,7 @@ class StoreSpaceTest {
         for (int n = 0; n < 20 * keys; n++) {
             db.put(Change.bytes("key" + (n < keys ? n : random.nextInt(keys))), value);
             if (n % 30 == 0) {
-                store.scheduler().advance(10); // nobody rests
+                store.scheduler().advance(10); // too short to become idle
             }
             most = Math.max(most, db.stats().tree().valueBytes());
         }
@@ -397,7 +414,7 @@ class StoreSpaceTest {
         db.close();
     }
 
-    /** A step of a merge writes one value at least, however much more than a step that is. */
+    /** A compaction step writes at least one value, even if that far exceeds the step size. */
     @Test
     void deviceFull_inAMergeOfLargeValues_waitsForSpace() {
         for (long room = 40 << 10; room < 1_200 << 10; room += 40 << 10) {
@@ -434,7 +451,7 @@ class StoreSpaceTest {
         StoreFiles.assertAllNeeded(small);
     }
 
-    /** Tables of short keys without values are larger than the log that they come from. */
+    /** With short keys and empty values, a table is larger than the log it is flushed from. */
     @Test
     void deviceFull_inAFlushOfShortKeys_waitsForSpace() {
         for (long room = 300 << 10; room < 2_400 << 10; room += Effort.of(900, 300) << 10) {
@@ -483,7 +500,7 @@ class StoreSpaceTest {
                 .allSatisfy(task -> assertThat(task.failures()).as(task.name()).isZero());
     }
 
-    /** A store that was closed on a device that is full by now can be opened and read. */
+    /** The disk filled up while the store was closed. */
     @Test
     void open_deviceFull_canBeReadAndTakesWritesWhenSpaceReturns() {
         SimulatedStore store = open();
@@ -507,8 +524,8 @@ class StoreSpaceTest {
     }
 
     /**
-     * What a cursor kept, and what a merge had begun, is in nobody's way only as long as it is
-     * there.
+     * Files that cursors pinned, and partial compaction output, are garbage after a crash. Open
+     * must delete them to make room.
      */
     @Test
     void open_deviceIsFullOfWhatAKilledProcessHasLeft_givesThatBack() {
@@ -527,7 +544,10 @@ class StoreSpaceTest {
         StoreFiles.assertAllNeeded(left);
     }
 
-    /** Those who follow the store have second names for what a load has added. */
+    /**
+     * The tables of a bulk load have extra hard links for consumers of the log, which also use
+     * space.
+     */
     @Test
     void open_deviceIsFullOfALoadThatWasMergedSince_givesThatBack() {
         SimulatedFileSystem killed = SimulatedFileSystem.crashable(CrashOptions.of(SEED, 3));
@@ -548,7 +568,7 @@ class StoreSpaceTest {
         StoreFiles.assertAllNeeded(left);
     }
 
-    /** Whoever writes goes before those who read the log. */
+    /** On a full disk, the writer takes priority over consumers that hold the log. */
     @Test
     void open_deviceIsFullOfALogThatIsHeld_letsGoOfThat() throws IOException {
         SimulatedFileSystem killed = SimulatedFileSystem.crashable(CrashOptions.of(SEED, 3));
@@ -565,7 +585,7 @@ class StoreSpaceTest {
         checkFull(left);
     }
 
-    /** Opens what a process has left, on a device that has no room for anything else. */
+    /** Opens a killed process's files on a completely full disk, and checks reads and writes. */
     private void checkFull(SimulatedFileSystem left) {
         long plenty = 64 << 20;
         left.limit(plenty);

@@ -9,9 +9,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
 /**
- * The real file system, on which nothing can be reserved, as on one that copies on write: what was
- * allocated is as long as it should be, and takes its space when it is stored to or written. On a
- * full device the kernel refuses that with the same signal and the same error.
+ * A wrapper around the real file system that imitates a copy-on-write one, where space cannot be
+ * reserved. Allocation only extends the file sparsely, so space is consumed by the later write. On
+ * a full disk, the kernel then raises the same signal or error as on a copy-on-write file system.
  */
 final class UnreservedFileSystem {
 

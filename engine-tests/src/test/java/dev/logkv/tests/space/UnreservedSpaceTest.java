@@ -37,7 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A device that fills up, of a file system that keeps no space for what is written again. */
+/**
+ * Tests a full disk on copy-on-write file systems such as btrfs, where even a write to preallocated
+ * space can fail. Writes must fail with {@code OutOfSpace}, lose nothing, and resume when space is
+ * freed.
+ */
 class UnreservedSpaceTest {
 
     private static final long SEGMENT_BYTES = 1 << 20;
@@ -48,7 +52,7 @@ class UnreservedSpaceTest {
     private final VirtualClock clock = new VirtualClock();
     private final SplittableRandom random = new SplittableRandom(1);
 
-    /** What was acknowledged. */
+    /** The acknowledged writes: the value length by key. */
     private final TreeMap<Integer, Integer> model = new TreeMap<>();
 
     private int next;
@@ -77,7 +81,7 @@ class UnreservedSpaceTest {
         }
     }
 
-    /** Whatever call it is that wants new space for the next segment. */
+    /** Fails each kind of call that can need space while the next segment is created. */
     @ParameterizedTest
     @EnumSource(names = {"CREATE", "EXTEND", "ALLOCATE", "FORCE", "SYNC"})
     void put_anyCallForTheNextSegmentIsRefused_isOutOfSpaceAndResumes(FileOperation refused) {
@@ -85,7 +89,7 @@ class UnreservedSpaceTest {
         Options options =
                 Options.builder().segmentBytes(Options.SEGMENT_BYTES_MIN).freeSpaceFloor(0).build();
         SimulatedStore store = SimulatedStore.open(fs, options, 1, clock);
-        // Not the first segment, which is there.
+        // Exclude the first segment, which already exists.
         String files = refused == FileOperation.SYNC ? "\\." : ".*[02-9]\\.log\\.tmp";
         fs.faults().failFrom(Set.of(refused), files, 1, Faults.Kind.NO_SPACE);
         int outOfSpace = 0;
@@ -106,7 +110,7 @@ class UnreservedSpaceTest {
         fs.assertNothingLeaked();
     }
 
-    /** It was killed, and all the space was taken by others before it is opened again. */
+    /** The process is killed, and the disk fills up before the store is reopened. */
     @ParameterizedTest
     @EnumSource
     void open_onFullBtrfs_canBeRead(Durability durability) throws IOException {
@@ -126,7 +130,7 @@ class UnreservedSpaceTest {
         }
     }
 
-    /** Their group is larger than what is left of the device, so some of it is in the file. */
+    /** The group commit is larger than the free space, so it is partly written. */
     @Test
     void put_manySyncedWritersOnFullBtrfs_isOutOfSpaceAndResumes() throws IOException {
         Options options =
@@ -178,7 +182,7 @@ class UnreservedSpaceTest {
                                                 store.put(key(key), value);
                                                 acknowledged.add(key);
                                             } catch (LogKVException.OutOfSpace e) {
-                                                // the next one is tried all the same
+                                                // continue with the next key
                                             }
                                         }
                                     }));
@@ -202,7 +206,7 @@ class UnreservedSpaceTest {
                 for (int i = 0; i < 20; i++) {
                     assertThat(put(store)).as("there is space in round %d", round).isTrue();
                 }
-                store.sync(); // a page that is written already takes new space
+                store.sync(); // rewriting a synced page needs new space
                 fillUp(filler);
                 int refused = 0;
                 for (int i = 0; i < 60; i++) {
@@ -223,7 +227,7 @@ class UnreservedSpaceTest {
         }
     }
 
-    /** What the page cache has now is what the next process would find. */
+    /** Checks a copy of the open store's files, which is what a restart after a kill would find. */
     private void checkAfterKill(Path path, Path copy, Durability durability) throws IOException {
         copy(path, copy);
         try (LogKV store = open(UnreservedFileSystem.open(), copy, durability)) {
@@ -231,14 +235,14 @@ class UnreservedSpaceTest {
         }
     }
 
-    /** With a lock, for which there may be no space later. */
+    /** Copies a store and creates its lock file now, since there may be no space for it later. */
     private static void copy(Path path, Path copy) throws IOException {
         Files.createDirectory(copy);
         Files.createFile(copy.resolve(Directory.LOCK_FILE));
         DiskGround.copy(path, copy);
     }
 
-    /** Takes all the space there is, as somebody else would. */
+    /** Uses up all space, as another process would. */
     private static void fillUp(Path filler) throws IOException {
         try (OutputStream out = Files.newOutputStream(filler)) {
             while (true) {
@@ -249,7 +253,9 @@ class UnreservedSpaceTest {
         }
     }
 
-    /** Puts one value, mostly of zeros, which a page has before it is stored to as well. */
+    /**
+     * Puts one value and returns whether it fit. The value is mostly zeros, like an unwritten page.
+     */
     private boolean put(LogKV store) {
         int key = next++;
         int length = random.nextInt(4, 12_000);

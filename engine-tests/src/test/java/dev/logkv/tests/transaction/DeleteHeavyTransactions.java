@@ -69,7 +69,9 @@ public final class DeleteHeavyTransactions {
         }
     }
 
-    /** Adjacent keys are put, set to expire, deleted, or deleted by small or nested ranges. */
+    /**
+     * Returns writes that put, expire or delete adjacent keys, some with small or nested ranges.
+     */
     private List<Write> run() {
         int from = key();
         int to = Math.min(KEYS, from + random.nextInt(10, 90));
@@ -92,7 +94,7 @@ public final class DeleteHeavyTransactions {
         return new Write.Put(key, history.nextValue(), expiryMillis);
     }
 
-    /** Deletes the first key again and again, each time with a new cursor; sometimes puts one. */
+    /** Repeatedly deletes the first key, with a new cursor each time, and sometimes puts a key. */
     private void drain(Pair pair) {
         int from = random.nextBoolean() ? 0 : key();
         boolean reversed = random.nextBoolean();

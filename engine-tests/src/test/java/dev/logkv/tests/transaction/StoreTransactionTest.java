@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a transaction sees, what it conflicts with, and what becomes of it. */
+/**
+ * Tests the transaction API case by case: snapshot reads, reading own writes, conflict detection,
+ * expiry, retries in {@code transact}, and use after the transaction ends.
+ */
 class StoreTransactionTest {
 
     @TempDir private Path temp;
@@ -241,7 +244,7 @@ class StoreTransactionTest {
         assertThat(db.get(bytes("x"))).isNull();
     }
 
-    /** The old value has expired by now, and the new one came after the beginning. */
+    /** The old value has expired, and the new one was written after the transaction began. */
     @Test
     void get_valueWasRenewedSince_isNotAbsent() {
         db.put(bytes("t"), bytes("old"), Duration.ofSeconds(1));
@@ -268,7 +271,7 @@ class StoreTransactionTest {
         }
     }
 
-    /** What the body makes of a view that is no longer true is not the caller's problem. */
+    /** An exception that the body throws because of a stale view must not reach the caller. */
     @Test
     void transact_valueExpiresInTheBody_runsAgainWhateverTheBodyThrows() {
         db.put(bytes("t"), bytes("1"), Duration.ofSeconds(1));
@@ -347,7 +350,9 @@ class StoreTransactionTest {
         assertThat(text(db.get(bytes("b")))).isEqualTo("done");
     }
 
-    /** When others begin to wait, some of their writes are in the queue for the device already. */
+    /**
+     * When the transaction gets priority, some conflicting writes are already queued for a sync.
+     */
     @Test
     void transact_eachSyncTakesLong_isNotRefusedForThat() {
         List<SimulatedScheduler> scheduler = new ArrayList<>();
@@ -382,7 +387,9 @@ class StoreTransactionTest {
         slow.db().close();
     }
 
-    /** Somebody who reads beside the announced keys is not waited for: it ends all the same. */
+    /**
+     * Each run reads a new key, which its priority does not protect. The retries must still end.
+     */
     @Test
     void transact_cannotWin_endsWithConflict() {
         AtomicInteger runs = new AtomicInteger();

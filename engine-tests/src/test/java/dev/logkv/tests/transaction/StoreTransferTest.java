@@ -22,7 +22,10 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Threads that move money between accounts, buffered and synced, beside flushes and merges. */
+/**
+ * Tests concurrent bank-transfer transactions, buffered and synced, during flushes and compactions.
+ * The total balance must never change.
+ */
 class StoreTransferTest {
 
     private static final Codec<Long> NUMBER = Codec.ofLong();
@@ -91,7 +94,7 @@ class StoreTransferTest {
         return NUMBER.decode(Objects.requireNonNull(transaction.get(accounts, key)));
     }
 
-    /** Adds everything up while the others are at work. */
+    /** Checks the total repeatedly while the transfers run. */
     private static long audit(LogKV db, Bucket accounts) {
         for (int i = 0; i < TRANSFERS; i++) {
             assertThat(total(db, accounts)).isEqualTo(ACCOUNTS * OF_EACH);

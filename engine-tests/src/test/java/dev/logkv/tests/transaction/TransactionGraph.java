@@ -8,22 +8,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which of some transactions has to come before which others, by what they have seen. Each of them
- * has appended its number to some lists, and has read others. The numbers in a list tell the order
- * of those who appended. Whoever has read a list comes after the last one that he saw there, and
- * before the next one. If that goes round in a circle, no order of the transactions explains it:
- * they were not serializable.
+ * A serializability checker: the dependency graph of transactions that read lists and append their
+ * own number to lists. A list's contents give the order of its writers. A reader comes after the
+ * last writer that it saw and before the next one. A cycle in the graph means that the history is
+ * not serializable.
  */
 final class TransactionGraph {
 
-    /** What a transaction has seen of one list: its length. */
+    /** One read: a list and its observed length. */
     private record Seen(int list, int length) {}
 
     private final List<List<Seen>> seen = new ArrayList<>();
     private final List<List<Integer>> before = new ArrayList<>();
     private int[] waitsFor = {};
 
-    /** Says what a transaction has seen of a list. */
+    /** Records the length of a list as a transaction read it. */
     void saw(int transaction, int list, int length) {
         while (seen.size() <= transaction) {
             seen.add(new ArrayList<>());
@@ -32,9 +31,10 @@ final class TransactionGraph {
     }
 
     /**
-     * Returns how many transactions there is no place for in any order.
+     * Returns the number of transactions that are in a cycle or depend on one; 0 if the history is
+     * serializable.
      *
-     * @param lists what the lists have in the end
+     * @param lists the final contents of the lists
      */
     int countOfCircles(Map<Integer, int[]> lists) {
         waitsFor = new int[seen.size()];
@@ -68,7 +68,9 @@ final class TransactionGraph {
         }
     }
 
-    /** Takes away those that nobody has to come before, until there is none. */
+    /**
+     * Sorts the graph topologically, and returns the number of transactions that could be ordered.
+     */
     private int countOfOrdered() {
         Deque<Integer> free = new ArrayDeque<>();
         for (int i = 0; i < waitsFor.length; i++) {

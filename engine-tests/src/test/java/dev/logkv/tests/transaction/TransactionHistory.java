@@ -34,8 +34,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several transactions at a time, beside other writes, flushes and merges, as they follow from a
- * seed. Each read, and whether each commit conflicts, is compared with {@link TransactionModel}.
+ * Runs a seeded random history of interleaved transactions, plain writes, flushes and compactions
+ * on a simulated store. Every read and every commit outcome is compared with {@link
+ * TransactionModel}.
  */
 public final class TransactionHistory {
 
@@ -43,13 +44,15 @@ public final class TransactionHistory {
     private static final int OPEN_MAX = 4;
     private static final int SCANS_MAX = 2;
 
-    /** A transaction of the store and one of the model. */
+    /** A real transaction and its counterpart in the model. */
     record Pair(Transaction real, TransactionModel.Open model, List<Scans> scans) {}
 
-    /** A cursor of the store and one of the model. */
+    /** A real cursor and its counterpart in the model. */
     record Scans(Cursor real, TransactionModel.Open.Scan model) {}
 
-    /** In ascending order; the model knows a key by its index. The last one is only a bound. */
+    /**
+     * In ascending order; the model identifies a key by its index. The last key is only a bound.
+     */
     private final List<byte[]> keys;
 
     private final int keyCount;
@@ -73,6 +76,8 @@ public final class TransactionHistory {
     }
 
     /**
+     * Creates a history over the given keys.
+     *
      * @param extraStep if not null, runs before each ordinary step
      */
     TransactionHistory(
@@ -128,9 +133,9 @@ public final class TransactionHistory {
     }
 
     /**
-     * Runs a history.
+     * Runs the history.
      *
-     * @param transactions how many there are at least, of those that commit or conflict
+     * @param transactions the minimum number of transactions that commit or conflict
      */
     public void run(int transactions) {
         while (committed + conflicts < transactions) {
@@ -303,7 +308,9 @@ public final class TransactionHistory {
         conflicts += done ? 0 : 1;
     }
 
-    /** Commits all that write in one synced group, with other writes among them. */
+    /**
+     * Commits all open transactions that have writes in one group commit, mixed with plain writes.
+     */
     private void commitGroup() {
         List<Pair> writing = new ArrayList<>(open);
         writing.removeIf(pair -> pair.real().count() == 0);
@@ -356,7 +363,7 @@ public final class TransactionHistory {
         return keys.get(key);
     }
 
-    /** Some are long enough to stay in the log. */
+    /** Returns a value. One in ten is large enough for the value log. */
     private static byte[] value(int number) {
         byte[] value = new byte[number % 10 == 0 ? 700 : 30];
         ByteBuffer.wrap(value).putInt(number);

@@ -7,9 +7,10 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of transactions, see {@link TransactionHistory}.
+ * Compares the reads and conflicts of random, interleaved transactions with a model; see {@link
+ * TransactionHistory}.
  *
- * <p>System properties: {@code logkv.transactions.count} is how many transactions there are in all,
+ * <p>System properties: {@code logkv.transactions.count} is the total number of transactions, and
  * {@code logkv.transactions.seed} the first seed.
  */
 class TransactionHistoryTest {

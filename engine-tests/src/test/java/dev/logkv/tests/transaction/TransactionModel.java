@@ -12,20 +12,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store with transactions has to do, with small numbers for keys and values. It says of each
- * transaction what it reads, and whether it conflicts: if somebody has changed a place since it
- * began that it had asked the store for, or if a value has expired that it got. Neither more nor
- * less, but for one case: a key that was absent, was put, and is gone again, may have left no trace
- * or some.
+ * A reference model of optimistic transactions, with integer keys and values. It predicts each read
+ * and each commit outcome.
+ *
+ * <p>A transaction conflicts if a value that it read has expired, or if it has writes and a key or
+ * range that it read from the store was changed after it began. The prediction is exact except in
+ * one case: if an absent key was put and then removed again, either outcome is allowed.
  */
 final class TransactionModel {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** What lies under a key. */
+    /** A stored value and its expiry time. */
     private record Value(int value, long expiryMillis) {}
 
-    /** Places that were changed, or read; the second exclusive. */
+    /** A range of keys that was changed or read; {@code to} is exclusive. */
     private record Places(int from, int to) {
 
         static Places of(Write write) {
@@ -44,7 +45,7 @@ final class TransactionModel {
     private final NavigableMap<Integer, Value> entries = new TreeMap<>();
     private final List<Places> changes = new ArrayList<>();
 
-    /** What becomes of a commit. */
+    /** The expected outcome of a commit. */
     enum Outcome {
         COMMITS,
         CONFLICTS,
@@ -95,7 +96,7 @@ final class TransactionModel {
         return new Open(live(nowMillis).keySet(), nowMillis);
     }
 
-    /** A transaction that has begun. */
+    /** An open transaction. */
     final class Open {
 
         private final int begun = changes.size();
@@ -103,7 +104,7 @@ final class TransactionModel {
         private final long beganMillis;
         private final NavigableMap<Integer, Value> seen = new TreeMap<>(entries);
 
-        /** Where this transaction itself decides what is there. */
+        /** The keys that this transaction has written or deleted. */
         private final BitSet own = new BitSet();
 
         private final BitSet asked = new BitSet();
@@ -127,17 +128,20 @@ final class TransactionModel {
             return own.get(key);
         }
 
-        /** Returns whether something has expired that was seen: it can only conflict then. */
+        /**
+         * Returns whether a value that was read has expired, in which case the transaction must
+         * conflict.
+         */
         boolean isOutdated(long nowMillis) {
             return expiryMillis <= nowMillis;
         }
 
-        /** What the store has is judged by the time at which this began. */
+        /** Stored values expire relative to the transaction's start, own writes relative to now. */
         private boolean isLive(int key, Value value, long nowMillis) {
             return value.expiryMillis() > (isOwn(key) ? nowMillis : beganMillis);
         }
 
-        /** Returns what lies under a key, or null. Afterwards all may be outdated. */
+        /** Returns a key's value, or null. The read may make the transaction outdated. */
         @Nullable Integer get(int key, long nowMillis) {
             if (!isOwn(key)) {
                 asked.set(key);
@@ -156,7 +160,7 @@ final class TransactionModel {
             return scan;
         }
 
-        /** Returns what becomes of a commit at this moment. */
+        /** Returns the expected outcome of a commit at the given time. */
         Outcome outcome(long nowMillis) {
             scans.forEach(Scan::addAsked);
             if (isOutdated(nowMillis)) {
@@ -173,12 +177,12 @@ final class TransactionModel {
             return keys.stream().anyMatch(stale::get) ? Outcome.CONFLICTS : Outcome.EITHER;
         }
 
-        /** Says that another write comes right after this, whether it is committed or not. */
+        /** Schedules a plain write to follow this transaction, whether or not it commits. */
         void follow(Write write) {
             following = write;
         }
 
-        /** Ends this. */
+        /** Ends the transaction, applying its writes if it committed. */
         void end(boolean isCommitted) {
             if (isCommitted) {
                 writes.forEach(TransactionModel.this::apply);
@@ -188,7 +192,7 @@ final class TransactionModel {
             }
         }
 
-        /** A cursor over what is seen now. */
+        /** A cursor over the transaction's view at the time the cursor was opened. */
         final class Scan {
 
             private final Places range;
@@ -213,7 +217,7 @@ final class TransactionModel {
                 entries = (reversed ? part.descendingMap() : part).entrySet().iterator();
             }
 
-            /** Returns the next key and value, or null. Afterwards all may be outdated. */
+            /** Returns the next entry, or null. The read may make the transaction outdated. */
             Map.@Nullable Entry<Integer, Integer> next(long nowMillis) {
                 if (left == 0 || isExhausted) {
                     return null;

@@ -27,17 +27,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Transactions of many threads at once, for which there has to be an order that explains what each
- * of them has seen, see {@link TransactionGraph}. That finds lost updates, write skew and phantoms.
+ * Tests that transactions on concurrent threads are serializable, using the cycle check of {@link
+ * TransactionGraph}. This detects lost updates, write skew and phantoms.
  *
- * <p>{@code logkv.transactions.count} is how many there are.
+ * <p>{@code logkv.transactions.count} sets the number of transactions.
  */
 class TransactionThreadsTest {
 
     private static final int COUNT = Integer.getInteger("logkv.transactions.count", 8_000);
     private static final int THREADS = 4;
 
-    /** So many transactions in a row work on the same lists, which stay short that way. */
+    /** This many consecutive transactions share a group of lists, which keeps the lists short. */
     private static final int OF_ONE_GROUP = 100;
 
     private static final int LISTS = 5;
@@ -47,7 +47,7 @@ class TransactionThreadsTest {
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger conflicts = new AtomicInteger();
 
-    /** What one transaction has seen. */
+    /** One read: a transaction, a list and its observed length. */
     private record Saw(int transaction, int list, int length) {}
 
     @Test
@@ -93,7 +93,7 @@ class TransactionThreadsTest {
         return all;
     }
 
-    /** Does a transaction by hand; returns what it saw, or null after a conflict. */
+    /** Runs one transaction without retries. Returns its reads, or null after a conflict. */
     private @Nullable List<Saw> attempt(
             LogKV db, int number, SplittableRandom random, Durability durability) {
         int group = number / OF_ONE_GROUP * LISTS;
@@ -117,7 +117,7 @@ class TransactionThreadsTest {
         }
     }
 
-    /** Sees all lists of a group, those that are not there yet too. */
+    /** Reads all lists of a group with one scan, and records absent lists as empty. */
     private static void scan(Transaction transaction, int group, int number, List<Saw> saw) {
         int[] lengths = new int[LISTS];
         try (Cursor cursor = transaction.scan(Range.of(key(group), key(group + LISTS)))) {

@@ -25,7 +25,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Entries and typed maps of a transaction, and the warning for reads that bypass it. */
+/**
+ * Tests a transaction's entry and typed-map views, and the warning that is logged when the body of
+ * {@code transact} reads the store directly.
+ */
 class TransactionViewsTest {
 
     private static final byte[] KEY = bytes("a");

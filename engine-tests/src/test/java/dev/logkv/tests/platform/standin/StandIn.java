@@ -3,7 +3,10 @@ package dev.logkv.tests.platform.standin;
 import java.io.IOException;
 import java.util.List;
 
-/** An operating system whose file rules a JVM on Linux imitates, see {@link StandInProvider}. */
+/**
+ * An operating system whose file rules a JVM on Linux can imitate. {@link StandInProvider} lists
+ * the rules.
+ */
 public enum StandIn {
     WINDOWS("Windows 11", "There is not enough space on the disk"),
     MACOS("Mac OS X", "No space left on device");

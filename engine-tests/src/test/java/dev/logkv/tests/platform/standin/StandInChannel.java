@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** A channel that records which files are open and mapped, and whose disk can be full. */
+/**
+ * A file channel wrapper for {@link StandInProvider}. It tracks which files are open or mapped, and
+ * can simulate a full disk.
+ */
 final class StandInChannel extends FileChannel {
 
     private record Use(Object fileKey, boolean isMapping, BooleanSupplier lasts) {}

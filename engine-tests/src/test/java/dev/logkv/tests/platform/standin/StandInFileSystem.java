@@ -11,7 +11,10 @@ import java.nio.file.spi.FileSystemProvider;
 import java.util.List;
 import java.util.Set;
 
-/** The real file system without Linux' special files, and for Windows without POSIX attributes. */
+/**
+ * The file system of {@link StandInProvider}. It wraps the real one, hides Linux's special files
+ * such as {@code /proc}, and for Windows also hides POSIX attributes.
+ */
 final class StandInFileSystem extends FileSystem {
 
     private static final List<String> LINUX_ONLY =

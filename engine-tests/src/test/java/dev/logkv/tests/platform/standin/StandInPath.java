@@ -9,7 +9,7 @@ import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 
-/** A path of the real file system whose operations go through the stand-in. */
+/** A wrapper around a real path that routes file operations through {@link StandInProvider}. */
 record StandInPath(StandInFileSystem fileSystem, Path real) implements Path {
 
     static Path unwrap(Path path) {
