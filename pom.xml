@@ -532,7 +532,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Adds what a public Maven repository requires. See CONTRIBUTING.md. -->
+        <!-- Adds what a public Maven repository requires. See docs/installing.md. -->
         <profile>
             <id>publish</id>
             <properties>

@@ -127,6 +127,5 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Fuzzing runs long enough to need the optimizing JIT compiler. -->
     </profiles>
 </project>

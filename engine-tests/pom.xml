@@ -21,9 +21,11 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <locales.skip>false</locales.skip>
-        <!-- The longest module. Its concurrency tests must also meet optimized code. -->
+        <!-- The longest module. -->
         <forkCount>2</forkCount>
-        <test.jit/>
+        <!-- The concurrency tests must also meet optimized code, so hot methods still reach the
+             optimizing compiler, at ten times its usual thresholds. -->
+        <test.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit>
         <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module.
              Lincheck attaches an agent, of which the JVM would warn. -->
         <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.jvm.args>
@@ -63,6 +65,9 @@
              reach its count. What each property means: docs/testing.md. -->
         <profile>
             <id>crash</id>
+            <properties>
+                <test.jit/>
+            </properties>
             <build>
                 <plugins>
                     <plugin>

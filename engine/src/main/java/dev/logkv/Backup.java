@@ -48,8 +48,8 @@ public final class Backup {
     /**
      * Returns a handle to the same repository that reports the progress of its calls to a listener.
      */
-    public Backup withProgress(ProgressListener told) {
-        return new Backup(repository, told, line);
+    public Backup withProgress(ProgressListener progress) {
+        return new Backup(repository, progress, line);
     }
 
     /**
@@ -58,14 +58,14 @@ public final class Backup {
      * time. By default, a time is looked up in the timeline that was active then, and a sequence
      * number in the newest timeline that starts before it.
      *
-     * @param wanted the timeline number, as in {@link Entry#line}
+     * @param timeline the timeline number, as in {@link Entry#line}
      * @throws IllegalArgumentException if the number is less than 1
      */
-    public Backup inLine(int wanted) {
-        if (wanted < 1) {
-            throw new IllegalArgumentException("timeline is " + wanted + "; must be at least 1");
+    public Backup inLine(int timeline) {
+        if (timeline < 1) {
+            throw new IllegalArgumentException("timeline is " + timeline + "; must be at least 1");
         }
-        return new Backup(repository, listener, wanted);
+        return new Backup(repository, listener, timeline);
     }
 
     /**
@@ -132,13 +132,14 @@ public final class Backup {
      * @param store the store's directory; the store may be open
      * @param every the interval between backups
      * @param keep the number of scheduled backups to keep; see {@link #prune}
-     * @param goesOn called on the calling thread after each step, with the newest backup; returns
-     *     whether to continue. Interrupting the thread has no effect
+     * @param shouldContinue called on the calling thread after each step, with the newest backup;
+     *     returns whether to continue. Interrupting the thread has no effect
      * @throws LogKVException for the same reasons as {@link #create}. Data that was already copied
      *     remains, and the store retains its log for the next attempt
      */
-    public void follow(Path store, Duration every, int keep, Predicate<? super Created> goesOn) {
-        repository.follow(store, every, keep, goesOn, listener);
+    public void follow(
+            Path store, Duration every, int keep, Predicate<? super Created> shouldContinue) {
+        repository.follow(store, every, keep, shouldContinue, listener);
     }
 
     /** Returns the backups and the restorable time spans. Reads only one small file per backup. */

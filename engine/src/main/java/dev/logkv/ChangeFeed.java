@@ -65,10 +65,10 @@ public interface ChangeFeed extends AutoCloseable {
     /**
      * Returns the next batch, waiting for one if necessary. Returns null on timeout.
      *
-     * @param patience the maximum time to wait
+     * @param timeout the maximum time to wait
      * @throws InterruptedException if the thread is interrupted while waiting; no batch is lost
      */
-    @Nullable ChangeBatch next(Duration patience) throws InterruptedException;
+    @Nullable ChangeBatch next(Duration timeout) throws InterruptedException;
 
     /**
      * Returns the sequence number up to which this feed has returned all changes. It also advances

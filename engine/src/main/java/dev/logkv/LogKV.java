@@ -160,8 +160,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Copies all intact data of a corrupt store into a new store. See {@link #repair(Path, Path,
      * ProgressListener)}.
      */
-    static Repair repair(Path damaged, Path target) {
-        return repair(damaged, target, ProgressListener.NONE);
+    static Repair repair(Path source, Path target) {
+        return repair(source, target, ProgressListener.NONE);
     }
 
     /**
@@ -177,7 +177,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * If the manifest is unreadable, all files in the directory are used, and {@link Repair#doubts}
      * explains the consequences.
      *
-     * @param damaged the directory of the corrupt store
+     * @param source the directory of the corrupt store
      * @param target a new or empty directory. It contains no store that can be opened until this
      *     method returns
      * @param listener receives progress reports
@@ -189,8 +189,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      *     in-place repair} was interrupted and must be run again
      * @throws IllegalArgumentException if there is no store, or if the target is not empty
      */
-    static Repair repair(Path damaged, Path target, ProgressListener listener) {
-        return StoreAdmin.real().repair(damaged, target, listener);
+    static Repair repair(Path source, Path target, ProgressListener listener) {
+        return StoreAdmin.real().repair(source, target, listener);
     }
 
     /**

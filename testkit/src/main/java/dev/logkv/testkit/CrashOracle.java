@@ -42,7 +42,7 @@ public final class CrashOracle {
      */
     public int check(CrashImage image, History history, long nowMillis) {
         CrashOptions options = workload.crashes(CrashRun.IMAGES_MIN);
-        try (Ground left = new SimulatedGround(image.openCrashable(options))) {
+        try (StoreLocation left = new SimulatedLocation(image.openCrashable(options))) {
             return check(left, image.isProcessDeath(), image.contentHash(), history, nowMillis);
         }
     }
@@ -57,7 +57,11 @@ public final class CrashOracle {
      * @throws AssertionError if the recovery is incorrect
      */
     public int check(
-            Ground left, boolean processDeath, long choice, History history, long nowMillis) {
+            StoreLocation left,
+            boolean processDeath,
+            long choice,
+            History history,
+            long nowMillis) {
         if ((choice & VERIFIED_MASK) == 0) {
             SimulatedAdmin.assertSound(left.fileSystem(), left.path());
         }
@@ -89,7 +93,7 @@ public final class CrashOracle {
     }
 
     /** Returns null if the crash interrupted the creation of the store. */
-    private @Nullable SimulatedStore openReader(Ground left, long nowMillis) {
+    private @Nullable SimulatedStore openReader(StoreLocation left, long nowMillis) {
         try {
             return SimulatedStore.openReadOnly(
                     left, workload.options(), workload.seed(), new VirtualClock(nowMillis));
@@ -121,7 +125,7 @@ public final class CrashOracle {
      * Returns the history point of the checkpoint, or 0 if there is none. An incomplete checkpoint
      * has no manifest and counts as none.
      */
-    private int pointOfCopy(Ground left, History history, long nowMillis) {
+    private int pointOfCopy(StoreLocation left, History history, long nowMillis) {
         Path copy = copyOf(left.path());
         boolean isStore = isStore(left.fileSystem(), copy);
         if (!isStore && history.copiedAt() >= 0) {
@@ -163,9 +167,9 @@ public final class CrashOracle {
         }
     }
 
-    private SimulatedStore open(Ground ground, VirtualClock clock) {
+    private SimulatedStore open(StoreLocation location, VirtualClock clock) {
         return SimulatedStore.open(
-                ground,
+                location,
                 workload.options(),
                 workload.shape(),
                 workload.seed(),
@@ -197,7 +201,7 @@ public final class CrashOracle {
     }
 
     private void continueFrom(
-            Ground ground,
+            StoreLocation location,
             SimulatedStore store,
             @Nullable SimulatedStore reader,
             History recovered,
@@ -216,31 +220,31 @@ public final class CrashOracle {
             checkReader(reader, recovered);
         }
         long now = store.clock().millis();
-        try (Ground second = ground.afterCrash(sync || compact)) {
+        try (StoreLocation second = location.afterCrash(sync || compact)) {
             expect(second, recovered, now, "after a second crash");
         }
-        close(ground, store);
-        expect(ground, recovered, store.clock().millis(), "after it was closed and opened");
+        close(location, store);
+        expect(location, recovered, store.clock().millis(), "after it was closed and opened");
     }
 
     /** Opens a store and checks that it is at exactly the last point of its history. */
-    private void expect(Ground ground, History history, long nowMillis, String when) {
+    private void expect(StoreLocation location, History history, long nowMillis, String when) {
         try {
-            SimulatedStore store = open(ground, new VirtualClock(nowMillis));
+            SimulatedStore store = open(location, new VirtualClock(nowMillis));
             int point = pointOf(store.db(), history, store.clock());
             if (point != history.begun()) {
                 throw new AssertionError(
                         "came up after %s writes, not %s".formatted(point, history.begun()));
             }
-            close(ground, store);
+            close(location, store);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(when + ": " + e.getMessage(), e);
         }
     }
 
-    private static void close(Ground ground, SimulatedStore store) {
+    private static void close(StoreLocation location, SimulatedStore store) {
         store.db().close();
-        ground.assertNothingLeaked();
-        StoreFiles.assertAllNeeded(ground.fileSystem(), ground.path());
+        location.assertNothingLeaked();
+        StoreFiles.assertAllNeeded(location.fileSystem(), location.path());
     }
 }

@@ -86,7 +86,7 @@ public final class CrashRun {
         VirtualClock clock = new VirtualClock(nowMillis);
         StoreDriver driver =
                 new StoreDriver(
-                        new SimulatedGround(fs),
+                        new SimulatedLocation(fs),
                         history,
                         workload.options(),
                         workload.shape(),

@@ -19,7 +19,7 @@ import java.util.List;
 public final class ModelRun {
 
     private final ModelSession session;
-    private final StoreHome home;
+    private final ModelEnvironment home;
     private final ModelStore model;
     private final Answers answers;
     private final ModelViews views;
@@ -28,7 +28,7 @@ public final class ModelRun {
     private final ModelStats stats;
     private final ModelFollower follower;
 
-    private ModelRun(StoreHome home, RandomKeys keys) {
+    private ModelRun(ModelEnvironment home, RandomKeys keys) {
         this.session = new ModelSession(home, keys);
         this.home = home;
         this.model = session.model;
@@ -47,7 +47,8 @@ public final class ModelRun {
      * @return a hash of the store's results
      * @throws AssertionError if the store differs from the model
      */
-    public static long of(StoreHome home, OperationStream operations, Iterable<Integer> numbers) {
+    public static long of(
+            ModelEnvironment home, OperationStream operations, Iterable<Integer> numbers) {
         ModelRun run = new ModelRun(home, operations.keys());
         int at = -1;
         StoreOperation operation = null;

@@ -13,7 +13,7 @@ final class ModelSession {
     /** A bucket handle from the public API, and the id of that bucket in the model. */
     record Handle(Bucket bucket, int model) {}
 
-    final StoreHome home;
+    final ModelEnvironment home;
     final RandomKeys keys;
     final ModelStore model = new ModelStore();
     final Answers answers = new Answers();
@@ -24,7 +24,7 @@ final class ModelSession {
     private LogKV store;
 
     /** Opens the store in the given home. */
-    ModelSession(StoreHome home, RandomKeys keys) {
+    ModelSession(ModelEnvironment home, RandomKeys keys) {
         this.home = home;
         this.keys = keys;
         this.store = home.open();

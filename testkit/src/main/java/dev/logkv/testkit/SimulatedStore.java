@@ -53,13 +53,13 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
 
     /** Opens the store on the given ground. The seed determines the order of background work. */
     static SimulatedStore open(
-            Ground ground,
+            StoreLocation location,
             Options options,
             TreeShape shape,
             long seed,
             VirtualClock clock,
             MemoryAllocator memory) {
-        return open(ground.fileSystem(), ground.path(), options, shape, seed, clock, memory);
+        return open(location.fileSystem(), location.path(), options, shape, seed, clock, memory);
     }
 
     /** Opens a store in any directory. */
@@ -79,12 +79,12 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
 
     /** Opens the store read-only, whether or not a writer has it open. */
     public static SimulatedStore openReadOnly(
-            Ground ground, Options options, long seed, VirtualClock clock) {
+            StoreLocation location, Options options, long seed, VirtualClock clock) {
         SimulatedScheduler scheduler = new SimulatedScheduler(seed, clock);
         Environment environment =
-                environment(ground.fileSystem(), scheduler, seed, clock, Arena::allocate);
+                environment(location.fileSystem(), scheduler, seed, clock, Arena::allocate);
         return new SimulatedStore(
-                StoreOpener.openReadOnly(environment, ground.path(), options), scheduler, clock);
+                StoreOpener.openReadOnly(environment, location.path(), options), scheduler, clock);
     }
 
     private static Environment environment(

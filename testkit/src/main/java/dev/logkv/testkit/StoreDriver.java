@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Performs a workload's actions on a store, records in a {@link History} which writes are begun,
- * acknowledged and durable, and marks crash points on the {@link Ground}.
+ * acknowledged and durable, and marks crash points on the {@link StoreLocation}.
  */
 public final class StoreDriver {
 
     /** The exclusive upper bound on the background turns run during a synced write. */
     private static final int TURNS_MAX = 5;
 
-    private final Ground ground;
+    private final StoreLocation location;
     private final History history;
     private final Options options;
     private final TreeShape shape;
@@ -37,7 +37,7 @@ public final class StoreDriver {
     private @Nullable SimulatedStore store;
 
     public StoreDriver(
-            Ground ground,
+            StoreLocation location,
             History history,
             Options options,
             TreeShape shape,
@@ -45,7 +45,7 @@ public final class StoreDriver {
             VirtualClock clock,
             MemoryAllocator memory,
             GroupSubmitter submitter) {
-        this.ground = ground;
+        this.location = location;
         this.history = history;
         this.options = options;
         this.shape = shape;
@@ -61,7 +61,7 @@ public final class StoreDriver {
      * @throws AssertionError if an acknowledged write is missing
      */
     public void open() {
-        store = SimulatedStore.open(ground, options, shape, seed, clock, memory);
+        store = SimulatedStore.open(location, options, shape, seed, clock, memory);
         history.cameUpAt(db().stats().sequence());
         boundary("opened");
     }
@@ -127,7 +127,7 @@ public final class StoreDriver {
     }
 
     private void copy() {
-        db().checkpoint(CrashOracle.copyOf(ground.path()));
+        db().checkpoint(CrashOracle.copyOf(location.path()));
         boundary("copied");
         history.synced();
         history.copied();
@@ -328,6 +328,6 @@ public final class StoreDriver {
     }
 
     private void boundary(String label) {
-        ground.boundary(label);
+        location.boundary(label);
     }
 }

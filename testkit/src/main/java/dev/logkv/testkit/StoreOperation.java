@@ -69,7 +69,7 @@ sealed interface StoreOperation {
     /**
      * The clock jumps forward, reads happen, and the clock returns. No compaction sees the later
      * time, so every entry that expired in between must be live again. Only for a {@link
-     * SimulatedHome}, whose background tasks do not run during reads.
+     * SimulatedEnvironment}, whose background tasks do not run during reads.
      */
     record ReadLater(long millis, List<Reading> readings) implements Reading {}
 

@@ -11,11 +11,11 @@
  * <p><b>Crash tests.</b> {@link CrashRun} runs a {@link CrashWorkload} through a {@link
  * StoreDriver}, which records the acknowledged and durable writes in a {@link History}. {@link
  * CrashOracle} recovers a store from each image and checks it against that history. A {@link
- * Ground} is the file system on which this happens, simulated or real.
+ * StoreLocation} is the file system on which this happens, simulated or real.
  *
  * <p><b>Model tests.</b> {@link ModelRun} applies a random {@link OperationStream} to a store in a
- * {@link StoreHome} and to the reference {@link ModelStore}, and compares every result. {@link
- * Shrinker} minimizes a failing run.
+ * {@link ModelEnvironment} and to the reference {@link ModelStore}, and compares every result.
+ * {@link Shrinker} minimizes a failing run.
  *
  * <p><b>Compatibility tests.</b> {@link GoldenStore} opens stores that earlier releases wrote.
  */

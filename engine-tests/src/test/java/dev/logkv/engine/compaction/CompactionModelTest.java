@@ -138,7 +138,7 @@ final class CompactionModelTest {
                             snapshots()[0],
                             nowMillis,
                             random.nextInt(4) == 0,
-                            everything ? Backlog.of(tree.version) : Backlog.NONE,
+                            everything ? ManualCompaction.of(tree.version) : ManualCompaction.NONE,
                             Long.MAX_VALUE,
                             0,
                             nowMillis % 3 * 1_000);

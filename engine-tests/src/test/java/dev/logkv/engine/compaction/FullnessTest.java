@@ -86,7 +86,7 @@ final class FullnessTest {
         flush(0, 50);
         flush(0, 50);
         assertThat(pick()).isEqualTo(new Plan.Nothing());
-        assertThat(levelOf(tree.picker.pick(tree.version, input(Backlog.NONE, true))))
+        assertThat(levelOf(tree.picker.pick(tree.version, input(ManualCompaction.NONE, true))))
                 .isEqualTo(Version.BOTTOM);
     }
 
@@ -104,7 +104,7 @@ final class FullnessTest {
                 flush(run * entries, entries);
             }
             while (pick() instanceof Plan.Move move && move.target().level() == 1) {
-                step(Backlog.NONE);
+                step(ManualCompaction.NONE);
             }
             debts.add(tree.picker.debt(tree.version));
         }
@@ -138,7 +138,7 @@ final class FullnessTest {
             flush(0, 100);
             assertThat(targetLevel()).as("after %d flushes", i + 1).isEqualTo(Version.BOTTOM);
         }
-        assertThat(levelOf(tree.picker.pick(tree.version, input(Backlog.NONE, true))))
+        assertThat(levelOf(tree.picker.pick(tree.version, input(ManualCompaction.NONE, true))))
                 .as("nobody writes any more")
                 .isEqualTo(1);
         flush(0, 100);
@@ -186,7 +186,7 @@ final class FullnessTest {
         bottomOf(200);
         flush(0, 200);
         flush(0, 200);
-        assertThat(step(Backlog.NONE)).isInstanceOf(Plan.Merge.class);
+        assertThat(step(ManualCompaction.NONE)).isInstanceOf(Plan.Merge.class);
         assertThat(tree.version.runs()).anyMatch(run -> run.into() != 0);
     }
 
@@ -202,7 +202,7 @@ final class FullnessTest {
     /** Builds a fully compacted tree: one bottom run with this many entries. */
     private void bottomOf(int entries) throws IOException {
         flush(0, entries);
-        Backlog backlog = Backlog.of(tree.version);
+        ManualCompaction backlog = ManualCompaction.of(tree.version);
         for (int i = 0; !(step(backlog) instanceof Plan.Nothing); i++) {
             assertThat(i).isLessThan(STEPS_MAX);
         }
@@ -225,20 +225,21 @@ final class FullnessTest {
     }
 
     private Plan pick() {
-        return tree.picker.pick(tree.version, input(Backlog.NONE, false));
+        return tree.picker.pick(tree.version, input(ManualCompaction.NONE, false));
     }
 
-    private Plan step(Backlog backlog) throws IOException {
+    private Plan step(ManualCompaction backlog) throws IOException {
         return tree.step(input(backlog, false), new long[] {sequence});
     }
 
-    private PickerInput input(Backlog backlog, boolean idle) {
+    private PickerInput input(ManualCompaction backlog, boolean idle) {
         return new PickerInput(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0);
     }
 
     private Plan pickAfter(long scans) {
         return tree.picker.pick(
                 tree.version,
-                new PickerInput(sequence, 0, false, Backlog.NONE, Long.MAX_VALUE, 0, scans));
+                new PickerInput(
+                        sequence, 0, false, ManualCompaction.NONE, Long.MAX_VALUE, 0, scans));
     }
 }

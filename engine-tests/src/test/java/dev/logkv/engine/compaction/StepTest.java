@@ -71,7 +71,7 @@ final class StepTest {
         long needed = 2 * tree.allTables().mapToLong(TableMeta::liveBytes).sum();
         assertThat(pick(needed - 1)).isInstanceOf(Plan.Move.class);
         assertThat(pick(needed)).isInstanceOf(Plan.Merge.class);
-        tree.step(input(Backlog.of(tree.version), needed - 1), new long[] {sequence});
+        tree.step(input(ManualCompaction.of(tree.version), needed - 1), new long[] {sequence});
         assertThat(pick(needed - 1)).isEqualTo(new Plan.AwaitSpace());
         assertThat(pick(needed)).isInstanceOf(Plan.Merge.class);
     }
@@ -85,7 +85,7 @@ final class StepTest {
         try (TreeFixture levels = new TreeFixture(RUNS_PER_LEVEL, 2)) {
             for (int round = 0; round < 2; round++) {
                 flush(levels, puts("k", 60, 1_000).toArray(Written[]::new));
-                levels.step(input(Backlog.of(levels.version), Long.MAX_VALUE), now());
+                levels.step(input(ManualCompaction.of(levels.version), Long.MAX_VALUE), now());
             }
             Run below = levels.version.runs().getFirst();
             assertThat(below.into()).as("some of it is merged").isNotZero();
@@ -94,7 +94,7 @@ final class StepTest {
 
             Plan first = new Plan.AwaitSpace();
             for (long free = 1_000; !(first instanceof Plan.Merge); free += 1_000) {
-                first = levels.picker.pick(levels.version, input(Backlog.NONE, free));
+                first = levels.picker.pick(levels.version, input(ManualCompaction.NONE, free));
             }
 
             assertThat(first)
@@ -110,7 +110,7 @@ final class StepTest {
         int large = 20 * TreeFixture.STEP_BYTES;
         flush(put("a", large), put("z", 1));
         flush(put("a", 1), put("z", large));
-        tree.step(input(Backlog.of(tree.version), large), new long[] {sequence});
+        tree.step(input(ManualCompaction.of(tree.version), large), new long[] {sequence});
         assertThat(pick(large)).isEqualTo(new Plan.AwaitSpace());
         assertThat(pick(5L * large)).isInstanceOf(Plan.Merge.class);
     }
@@ -166,7 +166,7 @@ final class StepTest {
                     put(String.format(Locale.ROOT, "x%02d", i), 3_000));
         }
         long asked = sequence;
-        Backlog backlog = Backlog.of(tree.version);
+        ManualCompaction backlog = ManualCompaction.of(tree.version);
         int steps = 0;
         while (!tree.picker.isSettled(tree.version, input(backlog, new long[] {sequence}))) {
             assertThat(++steps).isLessThan(2 * STEPS_MAX);
@@ -228,7 +228,7 @@ final class StepTest {
     }
 
     private Plan pick(long freeBytes) {
-        return tree.picker.pick(tree.version, input(Backlog.of(tree.version), freeBytes));
+        return tree.picker.pick(tree.version, input(ManualCompaction.of(tree.version), freeBytes));
     }
 
     private List<Plan> settle() throws IOException {
@@ -238,20 +238,20 @@ final class StepTest {
     /** Runs compaction steps until there is nothing left to do; returns their plans. */
     private List<Plan> settle(long[] snapshots) throws IOException {
         List<Plan> done = new ArrayList<>();
-        Plan plan = tree.step(input(Backlog.of(tree.version), snapshots), snapshots);
+        Plan plan = tree.step(input(ManualCompaction.of(tree.version), snapshots), snapshots);
         while (!(plan instanceof Plan.Nothing)) {
             done.add(plan);
             assertThat(done).hasSizeLessThan(STEPS_MAX);
-            plan = tree.step(input(Backlog.of(tree.version), snapshots), snapshots);
+            plan = tree.step(input(ManualCompaction.of(tree.version), snapshots), snapshots);
         }
         return done;
     }
 
-    private PickerInput input(Backlog backlog, long freeBytes) {
+    private PickerInput input(ManualCompaction backlog, long freeBytes) {
         return new PickerInput(sequence, 0, false, backlog, freeBytes, 0, 0);
     }
 
-    private static PickerInput input(Backlog backlog, long[] snapshots) {
+    private static PickerInput input(ManualCompaction backlog, long[] snapshots) {
         return new PickerInput(snapshots[0], 0, false, backlog, Long.MAX_VALUE, 0, 0);
     }
 

@@ -196,7 +196,7 @@ class ManifestDamageTest {
         LogKVException.Corruption corruption = refusesAndChangesNothing(what);
         assertThat(corruption.file()).as(what).isEqualTo(NAME);
         assertThat(corruption.offset()).as(what).isBetween(0L, (long) content.length);
-        if (what.contains(" kind") || what.contains("run") || what.contains("behind")) {
+        if (what.contains(" kind") || what.contains("run") || what.contains("past the end")) {
             assertThat(corruption).hasMessageContaining(what).hasMessageContaining("" + end);
         }
     }

@@ -10,7 +10,7 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.task.ThreadScheduler;
-import dev.logkv.testkit.DiskGround;
+import dev.logkv.testkit.DiskLocation;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -47,7 +47,7 @@ class StoreListenerTest {
         torn = root.resolve("torn");
         try (LogKV store = LogKV.open(whole, options(_ -> {}))) {
             store.put(KEY, KEY);
-            DiskGround.copy(whole, torn);
+            DiskLocation.copy(whole, torn);
             var active = store.stats().segments().getLast();
             Path file = torn.resolve(active.file());
             try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "rw")) {
@@ -110,7 +110,7 @@ class StoreListenerTest {
     @Test
     void listener_opensAnotherStoreWhoseListenerIsTold() throws IOException {
         Path other = root.resolve("other");
-        DiskGround.copy(torn, other);
+        DiskLocation.copy(torn, other);
         List<Event> heard = new ArrayList<>();
         LogKV.open(torn, options(_ -> LogKV.open(other, options(heard::add)).close())).close();
         assertThat(heard).singleElement().isInstanceOf(Event.TailCut.class);

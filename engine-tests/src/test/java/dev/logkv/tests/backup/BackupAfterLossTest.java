@@ -28,7 +28,7 @@ class BackupAfterLossTest {
                 fs,
                 SimulatedStore.PATH,
                 SmallTrees.OPTIONS,
-                BackupHome.SHAPE,
+                BackupFixture.SHAPE,
                 1,
                 clock,
                 Arena::allocate);
@@ -40,7 +40,7 @@ class BackupAfterLossTest {
                 new SimulatedScheduler(1, clock),
                 clock,
                 new SplittableRandom(1),
-                BackupHome.BACKUPS);
+                BackupFixture.BACKUPS);
     }
 
     private void create(SimulatedFileSystem fs) {

@@ -1,7 +1,7 @@
 package dev.logkv.tests.backup;
 
 import static dev.logkv.Durability.SYNC;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
@@ -38,7 +38,7 @@ public class BackupCrashTest {
 
     private final SimulatedFileSystem fs =
             SimulatedFileSystem.crashable(CrashOptions.of(1, IMAGES_MAX));
-    private final BackupHome home = new BackupHome(fs);
+    private final BackupFixture home = new BackupFixture(fs);
     private long before;
     private long last;
     private int images;

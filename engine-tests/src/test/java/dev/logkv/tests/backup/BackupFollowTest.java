@@ -1,7 +1,7 @@
 package dev.logkv.tests.backup;
 
 import static dev.logkv.ProgressListener.NONE;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static dev.logkv.tests.backup.BackupSite.COPY;
 import static dev.logkv.tests.backup.BackupSite.KEY;
 import static dev.logkv.tests.backup.BackupSite.STORE;
@@ -100,7 +100,7 @@ class BackupFollowTest {
 
     @Test
     void follow_corruptTableInTheRepository_isHealedByTheScheduledBackup() {
-        followAndCorruptTables(BackupHome.BACKUPS);
+        followAndCorruptTables(BackupFixture.BACKUPS);
         assertThat(site.textOf(1)).isEqualTo("in a table");
     }
 

@@ -1,7 +1,7 @@
 package dev.logkv.tests.backup;
 
 import static dev.logkv.ProgressListener.NONE;
-import static dev.logkv.tests.backup.BackupHome.BACKUPS;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
 import static dev.logkv.tests.backup.BackupSite.COPY;
 import static dev.logkv.tests.backup.BackupSite.STORE;
 import static java.util.Objects.requireNonNull;

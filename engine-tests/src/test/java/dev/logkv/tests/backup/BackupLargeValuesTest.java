@@ -1,6 +1,6 @@
 package dev.logkv.tests.backup;
 
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Options;
@@ -70,7 +70,7 @@ class BackupLargeValuesTest {
                 new SimulatedScheduler(1, clock),
                 clock,
                 new SplittableRandom(clock.millis()),
-                BackupHome.BACKUPS);
+                BackupFixture.BACKUPS);
     }
 
     private static byte[] key(int number) {
@@ -88,7 +88,7 @@ class BackupLargeValuesTest {
         for (byte line = 1; line <= 3; line++) {
             backups(fs).restore(COPY, new RestorePoint.OfBackup(1), ProgressListener.NONE);
             writeLine(COPY, line);
-            BackupHome.delete(fs, COPY);
+            BackupFixture.delete(fs, COPY);
         }
         checkLines();
     }
@@ -100,7 +100,7 @@ class BackupLargeValuesTest {
             SimulatedStore restored = open(RESTORED, SEGMENT_BYTES);
             assertThat(restored.db().get(key(VALUES / 2))).isEqualTo(value(line));
             restored.db().close();
-            BackupHome.delete(fs, RESTORED);
+            BackupFixture.delete(fs, RESTORED);
         }
     }
 
@@ -130,7 +130,7 @@ class BackupLargeValuesTest {
         store.db().close();
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, SimulatedStore.PATH);
         for (byte line = 1; line <= 3; line++) {
-            BackupHome.delete(fs, SimulatedStore.PATH);
+            BackupFixture.delete(fs, SimulatedStore.PATH);
             DamagedStore.write(fs, SimulatedStore.PATH, files);
             writeLine(SimulatedStore.PATH, line);
         }

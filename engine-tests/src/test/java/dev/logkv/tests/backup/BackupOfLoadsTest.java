@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests backup and point-in-time recovery around bulk loads, which bypass the log. */
 class BackupOfLoadsTest {
 
-    private final BackupHome home = new BackupHome(SimulatedFileSystem.inMemory());
+    private final BackupFixture home = new BackupFixture(SimulatedFileSystem.inMemory());
 
     private void load(String key) {
         home.driver

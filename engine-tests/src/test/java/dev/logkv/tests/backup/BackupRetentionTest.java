@@ -1,7 +1,7 @@
 package dev.logkv.tests.backup;
 
 import static dev.logkv.ProgressListener.NONE;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static dev.logkv.tests.backup.BackupSite.COPY;
 import static dev.logkv.tests.backup.BackupSite.KEY;
 import static dev.logkv.tests.backup.BackupSite.MINUTE;
@@ -348,7 +348,7 @@ class BackupRetentionTest {
                         (_, method, arguments) -> {
                             Object result = Interception.call(site.fs, method, arguments);
                             return result instanceof Directory directory
-                                            && directory.path().equals(BackupHome.BACKUPS)
+                                            && directory.path().equals(BackupFixture.BACKUPS)
                                     ? withoutLocks(directory)
                                     : result;
                         });

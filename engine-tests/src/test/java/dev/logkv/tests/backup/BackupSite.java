@@ -1,8 +1,8 @@
 package dev.logkv.tests.backup;
 
 import static dev.logkv.ProgressListener.NONE;
-import static dev.logkv.tests.backup.BackupHome.BACKUPS;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Backup;
@@ -51,8 +51,8 @@ public final class BackupSite {
                         fs,
                         path,
                         SmallTrees.OPTIONS,
-                        BackupHome.SHAPE,
-                        BackupHome.SEED,
+                        BackupFixture.SHAPE,
+                        BackupFixture.SEED,
                         clock,
                         Arena::allocate)
                 .db();
@@ -125,7 +125,7 @@ public final class BackupSite {
 
     void delete(Path path) {
         try {
-            BackupHome.delete(fs, path);
+            BackupFixture.delete(fs, path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,7 @@
 package dev.logkv.tests.backup;
 
-import static dev.logkv.tests.backup.BackupHome.BACKUPS;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,14 +43,14 @@ class BackupTest {
     private static final Path COPY = Path.of("/copy");
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-    private final BackupHome home = new BackupHome(fs);
+    private final BackupFixture home = new BackupFixture(fs);
     private int seed;
 
-    private void write(BackupHome store, int count) {
+    private void write(BackupFixture store, int count) {
         store.write(++seed, count);
     }
 
-    private void flush(BackupHome store) {
+    private void flush(BackupFixture store) {
         store.driver.perform(new StoreAction.Flush());
     }
 
@@ -69,7 +69,7 @@ class BackupTest {
         home.driver.close();
         home.backups().restore(COPY, new RestorePoint.AtSequence(wanted), ProgressListener.NONE);
 
-        BackupHome again = new BackupHome(fs, COPY, home.history.upTo(27), home.clock, 9);
+        BackupFixture again = new BackupFixture(fs, COPY, home.history.upTo(27), home.clock, 9);
         long back = home.clock.millis();
         home.clock.advance(1_000);
         write(again, 30);
@@ -101,8 +101,8 @@ class BackupTest {
         home.driver.close();
         DamagedStore.write(fs, COPY, DamagedStore.filesOf(fs, home.path));
         home.driver.open();
-        BackupHome copy =
-                new BackupHome(
+        BackupFixture copy =
+                new BackupFixture(
                         fs, COPY, home.history.upTo(home.history.acknowledged()), home.clock, 9);
         for (int i = 0; i < 3; i++) {
             write(home, 7);
@@ -128,8 +128,8 @@ class BackupTest {
         write(home, 3);
         long first = home.create().sequence();
         home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
-        BackupHome copy =
-                new BackupHome(
+        BackupFixture copy =
+                new BackupFixture(
                         fs, COPY, home.history.upTo(home.history.pointOf(first)), home.clock, 9);
         write(home, 5);
         flush(home);
@@ -233,7 +233,7 @@ class BackupTest {
                         .toList()
                         .getLast();
         requireNonNull(store.get(table))[100] ^= 1;
-        BackupHome.delete(fs, home.path);
+        BackupFixture.delete(fs, home.path);
         DamagedStore.write(fs, home.path, store);
 
         assertThatThrownBy(home::create)
@@ -325,7 +325,7 @@ class BackupTest {
     void backups_ofAnotherStore_areRefused() {
         write(home, 3);
         home.create();
-        BackupHome other = new BackupHome(fs, COPY, new History(), home.clock, 9);
+        BackupFixture other = new BackupFixture(fs, COPY, new History(), home.clock, 9);
         assertThatThrownBy(other::create)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("has backups of another store");
@@ -338,7 +338,7 @@ class BackupTest {
     void create_afterDamageToTheLogOfTheBackups_mendsIt() throws IOException {
         write(home, 30);
         home.create();
-        try (Directory backups = fs.openDirectory(BackupHome.BACKUPS)) {
+        try (Directory backups = fs.openDirectory(BackupFixture.BACKUPS)) {
             String log =
                     backups.list().stream()
                             .filter(name -> name.endsWith(".log"))
@@ -367,13 +367,13 @@ class BackupTest {
         long early = home.history.sequence(12);
         home.driver.close();
         home.backups().restore(COPY, new RestorePoint.AtSequence(early), ProgressListener.NONE);
-        BackupHome again = new BackupHome(fs, COPY, home.history.upTo(12), home.clock, 9);
+        BackupFixture again = new BackupFixture(fs, COPY, home.history.upTo(12), home.clock, 9);
         write(again, 2);
         again.create();
         home.driver.open();
 
         RestorePoint wanted = new RestorePoint.AtSequence(later);
-        Path path = BackupHome.RESTORED;
+        Path path = BackupFixture.RESTORED;
         assertThatThrownBy(() -> home.backups().restore(path, wanted, 2, ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("do not cover sequence number " + later);
@@ -381,7 +381,7 @@ class BackupTest {
                 .hasMessageContaining("there is no timeline 3");
         home.backups().restore(path, wanted, 1, ProgressListener.NONE);
         home.checkRestored(fs, later);
-        BackupHome.delete(fs, path);
+        BackupFixture.delete(fs, path);
         again.driver.close();
         home.close();
     }
@@ -397,18 +397,18 @@ class BackupTest {
         long last = home.create().sequence();
         home.driver.close();
         home.backups().restore(COPY, new RestorePoint.Newest(), ProgressListener.NONE);
-        BackupHome again =
-                new BackupHome(
+        BackupFixture again =
+                new BackupFixture(
                         fs, COPY, home.history.upTo(home.history.pointOf(last)), home.clock, 9);
         write(again, 2);
         again.create();
         home.driver.open();
 
         long wanted = home.history.sequence(12);
-        Path path = BackupHome.RESTORED;
+        Path path = BackupFixture.RESTORED;
         home.backups().restore(path, new RestorePoint.AtSequence(wanted), 1, ProgressListener.NONE);
         home.checkRestored(fs, wanted);
-        BackupHome.delete(fs, path);
+        BackupFixture.delete(fs, path);
         again.driver.close();
         home.close();
     }

@@ -1,8 +1,8 @@
 package dev.logkv.tests.backup;
 
 import static dev.logkv.Durability.SYNC;
-import static dev.logkv.tests.backup.BackupHome.BACKUPS;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class BackupsAtOnceTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-    private final BackupHome home = new BackupHome(fs);
+    private final BackupFixture home = new BackupFixture(fs);
     private final WorkloadScript script = new WorkloadScript(5, 20);
 
     private void write(int count) {
@@ -116,7 +116,7 @@ class BackupsAtOnceTest {
         RestorePoint earlier = new RestorePoint.AtSequence(first - 2);
         home.backups().restore(copied, earlier, ProgressListener.NONE);
         History history = home.history.upTo(home.history.pointOf(first - 2));
-        BackupHome copy = new BackupHome(fs, copied, history, home.clock, 9);
+        BackupFixture copy = new BackupFixture(fs, copied, history, home.clock, 9);
         for (int i = 0; i < 5; i++) {
             copy.driver.perform(StoreAction.write(script.change("", 300, 400), SYNC));
         }
@@ -144,14 +144,14 @@ class BackupsAtOnceTest {
                                         ProgressListener.NONE);
                 assertThat(restored.sequence()).isEqualTo(first);
                 home.checkRestored(fs, first);
-                BackupHome.delete(fs, RESTORED);
+                BackupFixture.delete(fs, RESTORED);
             } catch (IllegalArgumentException e) {
                 assertThat(e).hasMessage("there is no backup 1");
                 failed++;
                 assertThat(fs.isDirectory(RESTORED)).isFalse();
             }
             isMet = other.hasRun();
-            BackupHome.delete(fs, BACKUPS);
+            BackupFixture.delete(fs, BACKUPS);
             DamagedStore.write(fs, BACKUPS, before);
         }
         assertThat(failed).isPositive();

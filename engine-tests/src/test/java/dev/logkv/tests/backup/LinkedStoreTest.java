@@ -15,7 +15,7 @@ import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.DiskGround;
+import dev.logkv.testkit.DiskLocation;
 import dev.logkv.testkit.ForceReach;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
@@ -197,7 +197,7 @@ class LinkedStoreTest {
             if (wasKilled) {
                 String active = store.stats().segments().getLast().file();
                 long end = store.stats().segments().getLast().usedBytes();
-                DiskGround.copy(running, path);
+                DiskLocation.copy(running, path);
                 try (var file =
                         Files.newByteChannel(path.resolve(active), StandardOpenOption.WRITE)) {
                     file.position(end).write(UTF_8.encode("half of a record"));

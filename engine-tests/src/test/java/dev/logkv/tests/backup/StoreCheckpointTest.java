@@ -241,7 +241,7 @@ class StoreCheckpointTest {
             store.db().put(key(i), new byte[i * 10]);
             if (i < copies) {
                 store.db().checkpoint(copy);
-                BackupHome.delete(fs, copy);
+                BackupFixture.delete(fs, copy);
             }
             store.db().flush();
         }

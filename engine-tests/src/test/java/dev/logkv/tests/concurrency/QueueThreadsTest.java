@@ -58,7 +58,7 @@ class QueueThreadsTest {
     void scans_besideProducersAndConsumers_returnExactlyTheQueuedItems() throws Exception {
         try (LogKV db = TreeStore.open(temp)) {
             Deque<Snapshot> snapshots = new ArrayDeque<>();
-            Crew crew = new Crew(SEED, STEPS, 0);
+            WorkerThreads crew = new WorkerThreads(SEED, STEPS, 0);
             for (int i = 0; i < QUEUES; i++) {
                 int queue = i;
                 crew.writer("worker " + i, random -> work(db, queue, random));

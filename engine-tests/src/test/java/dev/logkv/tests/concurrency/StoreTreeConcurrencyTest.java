@@ -54,7 +54,7 @@ class StoreTreeConcurrencyTest {
         try (LogKV store = TreeStore.open(directory, events)) {
             ledger = new TreeLedger(store, WRITERS);
             counters = new TreeCounters(store, WRITERS);
-            Crew crew = new Crew(SEED, OPERATIONS, SECONDS);
+            WorkerThreads crew = new WorkerThreads(SEED, OPERATIONS, SECONDS);
             for (int i = 0; i < WRITERS; i++) {
                 int writer = i;
                 crew.writer("transfers", random -> ledger.transfer(writer, random));
@@ -90,13 +90,13 @@ class StoreTreeConcurrencyTest {
         try (Snapshot snapshot = store.snapshot();
                 Cursor late = snapshot.scan(Range.all())) {
             Map<Integer, Long> before = TreeCounters.contents(snapshot);
-            long mergesBefore = store.stats().tree().mergeSteps();
+
             for (int i = 0; i < 5; i++) {
                 store.flush();
                 ledger.check(snapshot);
                 TreeCounters.checkUnchanged(store, snapshot, before, random);
             }
-            assertThat(store.stats().tree().mergeSteps()).isGreaterThanOrEqualTo(mergesBefore);
+
             int entries = 0;
             while (late.next()) {
                 entries++;

@@ -26,7 +26,7 @@ import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
@@ -142,7 +142,7 @@ public final class DamagedStore {
                             EnumSet.of(FileOperation.CREATE), impossible, 1, Faults.Kind.IO_ERROR);
             StoreDriver driver =
                     new StoreDriver(
-                            new SimulatedGround(fs),
+                            new SimulatedLocation(fs),
                             history,
                             options,
                             shape,

@@ -19,7 +19,7 @@ import dev.logkv.testkit.Change;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreReader;
@@ -361,7 +361,7 @@ class RepairTest {
             SimulatedAdmin.of(fs).repair(ASIDE, SimulatedStore.PATH, ProgressListener.NONE);
             SimulatedStore reader =
                     SimulatedStore.openReadOnly(
-                            new SimulatedGround(fs), SmallTrees.OPTIONS, 1, new VirtualClock());
+                            new SimulatedLocation(fs), SmallTrees.OPTIONS, 1, new VirtualClock());
             assertThat(StoreReader.read(reader.db(), store.history.keys()))
                     .isEqualTo(store.content());
             reader.db().close();

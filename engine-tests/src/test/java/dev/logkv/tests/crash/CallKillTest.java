@@ -7,12 +7,12 @@ import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
-import dev.logkv.testkit.DiskGround;
+import dev.logkv.testkit.DiskLocation;
 import dev.logkv.tests.crash.CallTrace.Call;
 import dev.logkv.tests.seeded.PatchedEngine;
 import dev.logkv.tests.seeded.SeededBug;
 import dev.logkv.tests.seeded.SeededBugs;
-import dev.logkv.tests.support.Endless;
+import dev.logkv.tests.support.SeededCases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ class CallKillTest {
     private final Map<String, Integer> kills = new TreeMap<>();
 
     /** A planned kill. */
-    private record Plan(Rehearsal rehearsal, Call call, int before) {}
+    private record Plan(SimulatedRun rehearsal, Call call, int before) {}
 
     @BeforeEach
     void assumePossible() {
@@ -69,7 +69,7 @@ class CallKillTest {
         int calls = 0;
         for (CrashWorkload workload : CrashWorkloads.all(SEED)) {
             if (ONLY.isEmpty() || ONLY.equals(workload.name())) {
-                Rehearsal rehearsal = Rehearsal.of(workload);
+                SimulatedRun rehearsal = SimulatedRun.of(workload);
                 List<Call> all = doToTheEnd(rehearsal);
                 calls += all.size();
                 for (int n = random.nextInt(STRIDE); n < all.size(); n += STRIDE) {
@@ -77,7 +77,7 @@ class CallKillTest {
                 }
             }
         }
-        Endless.of(_ -> plans).run(started -> started >= plans.size(), this::kill);
+        SeededCases.of(_ -> plans).run(started -> started >= plans.size(), this::kill);
         System.out.printf(
                 Locale.ROOT, "JVMs killed at a call: %d of %d %s\n", plans.size(), calls, kills);
         assertThat(kills.values().stream().mapToInt(Integer::intValue).sum())
@@ -89,7 +89,7 @@ class CallKillTest {
     void kill_writerThatDeletesTablesTooEarly_isNoticed() throws IOException {
         SeededBug bug = SeededBugs.named("merged tables are deleted before the edit is durable");
         classPath = PatchedEngine.classPathWith(bug, directory.resolve("patched"));
-        Rehearsal rehearsal = Rehearsal.of(CrashWorkloads.named(MERGES, SEED));
+        SimulatedRun rehearsal = SimulatedRun.of(CrashWorkloads.named(MERGES, SEED));
         List<Call> calls = doToTheEnd(rehearsal);
         int deleted = 0;
         while (!calls.get(deleted).name().startsWith("unlink")
@@ -103,12 +103,12 @@ class CallKillTest {
     }
 
     /** Runs a workload to completion and returns its system calls. */
-    private List<Call> doToTheEnd(Rehearsal rehearsal) throws IOException {
+    private List<Call> doToTheEnd(SimulatedRun rehearsal) throws IOException {
         Path log = directory.resolve("calls-" + names.incrementAndGet());
-        try (DiskGround ground = newGround()) {
-            List<String> lines = write(rehearsal.workload(), ground, CallTrace.counting(log));
+        try (DiskLocation location = newGround()) {
+            List<String> lines = write(rehearsal.workload(), location, CallTrace.counting(log));
             assertThat(lines).hasSameSizeAs(rehearsal.lines());
-            rehearsal.judgeDeath(lines, ground, SEED);
+            rehearsal.judgeDeath(lines, location, SEED);
         }
         List<Call> calls = CallTrace.read(log);
         System.out.printf(
@@ -123,15 +123,15 @@ class CallKillTest {
     private void kill(Plan plan) {
         CrashWorkload workload = plan.rehearsal().workload();
         Path log = directory.resolve("calls-" + names.incrementAndGet());
-        try (DiskGround ground = newGround()) {
-            List<String> lines = write(workload, ground, CallTrace.killingAt(plan.call(), log));
+        try (DiskLocation location = newGround()) {
+            List<String> lines = write(workload, location, CallTrace.killingAt(plan.call(), log));
             assertThat(CallTrace.read(log))
                     .as("calls with the one that kills")
                     .hasSize(plan.before() + 1)
                     .last()
                     .extracting(Call::name)
                     .isEqualTo(plan.call().name());
-            plan.rehearsal().judgeDeath(lines, ground, plan.before());
+            plan.rehearsal().judgeDeath(lines, location, plan.before());
             Files.delete(log);
         } catch (RuntimeException | AssertionError | IOException e) {
             throw new AssertionError(
@@ -149,20 +149,20 @@ class CallKillTest {
         }
     }
 
-    private DiskGround newGround() {
+    private DiskLocation newGround() {
         try {
             Path root = directory.resolve("ground-" + names.incrementAndGet());
-            return new DiskGround(Files.createDirectory(root));
+            return new DiskLocation(Files.createDirectory(root));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Runs a workload in a child JVM and returns its output, without the initial line. */
-    private List<String> write(CrashWorkload workload, DiskGround ground, List<String> tracer)
+    private List<String> write(CrashWorkload workload, DiskLocation location, List<String> tracer)
             throws IOException {
         try (ChildJvm child = ChildJvm.start(tracer, classPath, WorkloadWriter.class, OPTIONS)) {
-            child.tell(WorkloadWriter.line(workload, ground.root()));
+            child.tell(WorkloadWriter.line(workload, location.root()));
             child.endInput();
             List<String> lines = new ArrayList<>(child.limited(child::lines));
             assertThat(lines).first().isEqualTo(WorkloadWriter.BEGIN);

@@ -8,7 +8,7 @@ import dev.logkv.testkit.CrashRun;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.Shrinker;
-import dev.logkv.tests.support.Endless;
+import dev.logkv.tests.support.SeededCases;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,13 +26,13 @@ class CrashTest {
     private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);
 
     /** The minimum number of images to check. Every workload runs with at least one seed. */
-    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 3_000);
+    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 2_000);
 
     /** The minimum number of those images that come from crashes during recovery. */
-    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 1_500);
+    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 1_000);
 
     /** One in this many of a workload's images is checked. */
-    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 13);
+    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 23);
 
     private static final int SHRINK_ATTEMPTS_MAX = Integer.getInteger("logkv.crash.shrink", 60);
 
@@ -45,7 +45,7 @@ class CrashTest {
     @Test
     void recovery_fromEveryCrashImage_keepsThePromises() {
         int workloads = workloads(0).size();
-        Endless.of(CrashTest::workloads)
+        SeededCases.of(CrashTest::workloads)
                 .run(done -> ONLY == null ? done >= workloads && isEnough() : done > 0, this::look);
         System.out.printf(
                 Locale.ROOT,

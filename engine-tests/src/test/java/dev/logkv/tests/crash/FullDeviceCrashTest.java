@@ -11,7 +11,7 @@ import dev.logkv.testkit.CrashOracle;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
@@ -136,7 +136,7 @@ class FullDeviceCrashTest {
     private static StoreDriver driver(
             SimulatedFileSystem fs, CrashWorkload workload, History history, VirtualClock clock) {
         return new StoreDriver(
-                new SimulatedGround(fs),
+                new SimulatedLocation(fs),
                 history,
                 workload.options(),
                 workload.shape(),

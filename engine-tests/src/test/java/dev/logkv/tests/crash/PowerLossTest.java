@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
-import dev.logkv.testkit.DiskGround;
-import dev.logkv.testkit.Ground;
+import dev.logkv.testkit.DiskLocation;
+import dev.logkv.testkit.StoreLocation;
 import dev.logkv.tests.seeded.PatchedEngine;
 import dev.logkv.tests.seeded.SeededBug;
 import dev.logkv.tests.seeded.SeededBugs;
@@ -60,7 +60,7 @@ class PowerLossTest {
             Set<LossyDisk.Fault> all = EnumSet.allOf(LossyDisk.Fault.class);
             for (CrashWorkload workload : CrashWorkloads.all(SEED)) {
                 if (ONLY.isEmpty() || ONLY.equals(workload.name())) {
-                    Rehearsal rehearsal = Rehearsal.of(workload);
+                    SimulatedRun rehearsal = SimulatedRun.of(workload);
                     sweep(device, writer, rehearsal, all, STRIDE);
                 }
             }
@@ -77,7 +77,7 @@ class PowerLossTest {
     })
     void recovery_fromWhatAWriterWithAMistakeLeaves_isNoticed(String name, LossyDisk.Fault fault)
             throws IOException {
-        Rehearsal rehearsal = Rehearsal.of(CrashWorkloads.named("flushes", SEED));
+        SimulatedRun rehearsal = SimulatedRun.of(CrashWorkloads.named("flushes", SEED));
         try (LossyDevice device = LossyDevice.mount(directory.resolve("mount"));
                 ChildJvm writer = startWith(SeededBugs.named(name))) {
             assertThatThrownBy(() -> sweep(device, writer, rehearsal, Set.of(fault), 1))
@@ -94,7 +94,7 @@ class PowerLossTest {
     private void sweep(
             LossyDevice device,
             ChildJvm writer,
-            Rehearsal rehearsal,
+            SimulatedRun rehearsal,
             Set<LossyDisk.Fault> kinds,
             int stride)
             throws IOException {
@@ -124,7 +124,7 @@ class PowerLossTest {
     private LossyDevice.Counts run(
             LossyDevice device,
             ChildJvm writer,
-            Rehearsal rehearsal,
+            SimulatedRun rehearsal,
             LossyDisk.Fault fault,
             int nth,
             long seed)
@@ -132,14 +132,14 @@ class PowerLossTest {
         CrashWorkload workload = rehearsal.workload();
         String name = "disk-" + names++;
         Path left = directory.resolve(name);
-        try (Ground ground = new DiskGround(Files.createDirectory(left))) {
+        try (StoreLocation location = new DiskLocation(Files.createDirectory(left))) {
             writer.tell(WorkloadWriter.line(workload, device.insert(name, fault, nth, seed)));
             List<String> lines = writer.limited(() -> linesOf(writer));
             LossyDevice.Counts counts = device.cut(name, left);
             if (nth == NEVER) {
                 rehearsal.assertRehearsed(lines);
             }
-            rehearsal.judgePowerLoss(lines, ground, nth);
+            rehearsal.judgePowerLoss(lines, location, nth);
             return counts;
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
@@ -162,7 +162,7 @@ class PowerLossTest {
             @Nullable String line = writer.line();
             assertThat(line).as("the writer has ended").isNotNull();
             lines.add(line);
-            if (Rehearsal.isEnd(line)) {
+            if (SimulatedRun.isEnd(line)) {
                 return lines;
             }
         }

@@ -4,10 +4,10 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
-import dev.logkv.testkit.DiskGround;
-import dev.logkv.testkit.Ground;
+import dev.logkv.testkit.DiskLocation;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.StoreDriver;
+import dev.logkv.testkit.StoreLocation;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.QuietLog;
 import java.io.BufferedReader;
@@ -55,7 +55,7 @@ final class WorkloadWriter {
                 String[] words = line.split("\t");
                 CrashWorkload workload = CrashWorkloads.named(words[2], Long.parseLong(words[0]));
                 writer.print(BEGIN);
-                writer.write(workload, new DiskGround(Path.of(words[1])));
+                writer.write(workload, new DiskLocation(Path.of(words[1])));
             }
         }
     }
@@ -65,12 +65,12 @@ final class WorkloadWriter {
         return "%s\t%s\t%s".formatted(workload.seed(), directory, workload.name());
     }
 
-    private void write(CrashWorkload workload, Ground ground) {
+    private void write(CrashWorkload workload, StoreLocation location) {
         VirtualClock clock = new VirtualClock();
         History history = new History(new HistoryLines(workload, clock, this::print));
         StoreDriver driver =
                 new StoreDriver(
-                        ground,
+                        location,
                         history,
                         workload.options(),
                         workload.shape(),

@@ -8,6 +8,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,7 +40,7 @@ final class FailingPages {
 
     private static final int KEYS = 6_000;
     private static final int WARM_UP_READS = 30_000;
-    private static final int READS = 1_500;
+    private static final int READS = Effort.of(600, 1_500);
     private static final int SCANNED = 40;
     private static final int PAGE_BYTES = 4 << 10;
 

@@ -13,7 +13,7 @@ import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
@@ -51,7 +51,7 @@ final class FaultRun {
         this.fs = SimulatedFileSystem.crashable(workload.crashes(IMAGES_MAX));
         this.driver =
                 new StoreDriver(
-                        new SimulatedGround(fs),
+                        new SimulatedLocation(fs),
                         history,
                         workload.options(),
                         workload.shape(),

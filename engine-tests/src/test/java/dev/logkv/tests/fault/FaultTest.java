@@ -16,13 +16,13 @@ import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
 import dev.logkv.testkit.VirtualClock;
-import dev.logkv.tests.support.Endless;
 import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.support.SeededCases;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ class FaultTest {
     void anyCallFails_nothingAcknowledgedIsLost() {
         LongAdder runs = new LongAdder();
         int sweeps = sweeps(0).size();
-        Endless.of(FaultTest::sweeps)
+        SeededCases.of(FaultTest::sweeps)
                 .run(
                         done -> done >= sweeps && (ONLY != null || runs.sum() >= FAULTS_MIN),
                         sweep -> runs.add(sweep.run()));
@@ -87,7 +87,7 @@ class FaultTest {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             StoreDriver driver =
                     new StoreDriver(
-                            new SimulatedGround(fs),
+                            new SimulatedLocation(fs),
                             history,
                             options,
                             TreeShape.of(options.tableBytes()),

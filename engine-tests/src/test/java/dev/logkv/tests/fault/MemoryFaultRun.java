@@ -11,7 +11,7 @@ import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
 import dev.logkv.testkit.VirtualClock;
@@ -48,7 +48,7 @@ public final class MemoryFaultRun {
                         .build();
         this.driver =
                 new StoreDriver(
-                        new SimulatedGround(fs),
+                        new SimulatedLocation(fs),
                         history,
                         options,
                         TreeShape.of(options.tableBytes()),

@@ -6,14 +6,14 @@ import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.DeleteHeavyOperations;
-import dev.logkv.testkit.DiskHome;
+import dev.logkv.testkit.DiskEnvironment;
+import dev.logkv.testkit.ModelEnvironment;
 import dev.logkv.testkit.ModelOptions;
 import dev.logkv.testkit.ModelRun;
 import dev.logkv.testkit.OperationStream;
 import dev.logkv.testkit.RandomOperations;
 import dev.logkv.testkit.Shrinker;
-import dev.logkv.testkit.SimulatedHome;
-import dev.logkv.testkit.StoreHome;
+import dev.logkv.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,8 +124,8 @@ class StoreModelTest {
         }
     }
 
-    private static StoreHome newHome(long seed, ModelOptions options) {
-        return new SimulatedHome(seed, options.options(), options.shape());
+    private static ModelEnvironment newHome(long seed, ModelOptions options) {
+        return new SimulatedEnvironment(seed, options.options(), options.shape());
     }
 
     /** Returns whether the LZ4 module is available. */
@@ -171,7 +171,7 @@ class StoreModelTest {
         Long first = null;
         for (ModelOptions options : SETS) {
             Path store = Files.createDirectory(directory.resolve("store-" + SETS.indexOf(options)));
-            DiskHome home = new DiskHome(store, options.options(), options.shape());
+            DiskEnvironment home = new DiskEnvironment(store, options.options(), options.shape());
             long output = ModelRun.of(home, operations, numbers);
             if (first == null) {
                 first = output;

@@ -1,8 +1,8 @@
 package dev.logkv.tests.model;
 
 import static dev.logkv.ProgressListener.NONE;
-import static dev.logkv.tests.backup.BackupHome.BACKUPS;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static dev.logkv.tests.model.YearSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

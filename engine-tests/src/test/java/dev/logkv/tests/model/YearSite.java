@@ -13,11 +13,11 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.testkit.DirectoryNode;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
-import dev.logkv.tests.backup.BackupHome;
+import dev.logkv.tests.backup.BackupFixture;
 import dev.logkv.tests.corruption.SmallTrees;
 import dev.logkv.tests.support.Interception;
 import java.io.IOException;
@@ -91,7 +91,7 @@ final class YearSite {
                 files,
                 path,
                 SmallTrees.OPTIONS,
-                BackupHome.SHAPE,
+                BackupFixture.SHAPE,
                 random.nextLong(),
                 clock,
                 Arena::allocate);
@@ -99,7 +99,7 @@ final class YearSite {
 
     LogKV openReadOnly() {
         return SimulatedStore.openReadOnly(
-                        new SimulatedGround(fs), SmallTrees.OPTIONS, random.nextLong(), clock)
+                        new SimulatedLocation(fs), SmallTrees.OPTIONS, random.nextLong(), clock)
                 .db();
     }
 

@@ -10,7 +10,7 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.TreeStore;
@@ -84,8 +84,8 @@ class ReadOnlyFaultTest {
                         clock,
                         Arena::allocate);
         change(writer.db());
-        SimulatedGround ground = new SimulatedGround(fs);
-        LogKV reader = SimulatedStore.openReadOnly(ground, OPTIONS, 2, clock).db();
+        SimulatedLocation location = new SimulatedLocation(fs);
+        LogKV reader = SimulatedStore.openReadOnly(location, OPTIONS, 2, clock).db();
         int failed = 0;
         for (int i = 0; i < ROUNDS; i++) {
             reader.refresh();
@@ -98,7 +98,7 @@ class ReadOnlyFaultTest {
             } else {
                 assertThat(TreeStore.content(reader)).isEqualTo(TreeStore.content(writer.db()));
             }
-            fails(() -> SimulatedStore.openReadOnly(ground, OPTIONS, 2, clock).db().close());
+            fails(() -> SimulatedStore.openReadOnly(location, OPTIONS, 2, clock).db().close());
         }
         assertThat(failed).isGreaterThan(ROUNDS / 10);
         reader.close();

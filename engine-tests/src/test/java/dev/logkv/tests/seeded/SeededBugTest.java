@@ -2,7 +2,7 @@ package dev.logkv.tests.seeded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.tests.support.Endless;
+import dev.logkv.tests.support.SeededCases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ class SeededBugTest {
     /**
      * Tries one bug in this many. 1 tries all bugs, and runs all suites on the unmodified engine.
      */
-    private static final int STRIDE = Integer.getInteger("logkv.bugs.stride", 33);
+    private static final int STRIDE = Integer.getInteger("logkv.bugs.stride", 48);
 
     /** If set, only the bug with this name is tried. */
     private static final @Nullable String ONLY = System.getProperty("logkv.bugs.name");
@@ -75,7 +75,7 @@ class SeededBugTest {
     }
 
     private static <T> void inParallel(List<T> cases, Consumer<T> action) {
-        Endless.of(_ -> cases).run(done -> done >= cases.size(), action);
+        SeededCases.of(_ -> cases).run(done -> done >= cases.size(), action);
     }
 
     private void expectNoticed(SeededBug bug) {

@@ -11,7 +11,7 @@ import dev.logkv.testkit.ForceReach;
 import dev.logkv.testkit.ModelOptions;
 import dev.logkv.testkit.ModelRun;
 import dev.logkv.testkit.RandomOperations;
-import dev.logkv.testkit.SimulatedHome;
+import dev.logkv.testkit.SimulatedEnvironment;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.tests.backup.BackupCrashTest;
 import dev.logkv.tests.corruption.DamageTest;
@@ -126,7 +126,7 @@ final class SmallSuite implements Consumer<String> {
         RandomOperations operations = new RandomOperations(MODEL_SEED, false);
         for (ModelOptions options : ModelOptions.sets(false)) {
             ModelRun.of(
-                    new SimulatedHome(MODEL_SEED, options.options(), options.shape()),
+                    new SimulatedEnvironment(MODEL_SEED, options.options(), options.shape()),
                     operations,
                     IntStream.range(0, MODEL_OPERATIONS).boxed().toList());
         }
@@ -139,7 +139,7 @@ final class SmallSuite implements Consumer<String> {
             switch (suite) {
                 case "model" ->
                         ModelRun.of(
-                                new SimulatedHome(seed, options.options(), options.shape()),
+                                new SimulatedEnvironment(seed, options.options(), options.shape()),
                                 new DeleteHeavyOperations(seed, true),
                                 IntStream.range(0, DeleteHeavyOperations.STREAM).boxed().toList());
                 case "transactions" -> DeleteHeavyTransactions.history(seed).run(TRANSACTIONS / 5);

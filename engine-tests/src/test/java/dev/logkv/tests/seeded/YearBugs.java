@@ -31,7 +31,7 @@ final class YearBugs {
                         "false"),
                 bug(
                         "prune ignores a running restore",
-                        "backup/Places.java",
+                        "backup/RepositoryPaths.java",
                         "directory.share();",
                         "directory.list();"),
                 bug(

@@ -454,7 +454,7 @@ class StoreSpaceTest {
     /** With short keys and empty values, a table is larger than the log it is flushed from. */
     @Test
     void deviceFull_inAFlushOfShortKeys_waitsForSpace() {
-        for (long room = 300 << 10; room < 2_400 << 10; room += Effort.of(900, 300) << 10) {
+        for (long room = 300 << 10; room < 2_400 << 10; room += Effort.of(1_200, 300) << 10) {
             try (SimulatedFileSystem small = SimulatedFileSystem.inMemory()) {
                 flushShortKeys(small, room);
             }

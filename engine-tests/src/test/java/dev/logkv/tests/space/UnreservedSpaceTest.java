@@ -11,7 +11,7 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.testkit.DiskGround;
+import dev.logkv.testkit.DiskLocation;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -239,7 +239,7 @@ class UnreservedSpaceTest {
     private static void copy(Path path, Path copy) throws IOException {
         Files.createDirectory(copy);
         Files.createFile(copy.resolve(Directory.LOCK_FILE));
-        DiskGround.copy(path, copy);
+        DiskLocation.copy(path, copy);
     }
 
     /** Uses up all space, as another process would. */

@@ -155,7 +155,7 @@ public final class TransactionHistory {
             } else if (open.isEmpty() || (open.size() < OPEN_MAX && choice < 29)) {
                 open.add(new Pair(db.begin(), model.begin(clock.millis()), new ArrayList<>()));
             } else {
-                goOn(open.get(random.nextInt(open.size())), random.nextInt(12));
+                rescanEnd(open.get(random.nextInt(open.size())), random.nextInt(12));
             }
         }
         open.forEach(pair -> pair.real().close());
@@ -221,7 +221,7 @@ public final class TransactionHistory {
         pair.real().close();
     }
 
-    private void goOn(Pair pair, int choice) {
+    private void rescanEnd(Pair pair, int choice) {
         if (pair.model().isOutdated(clock.millis())) {
             assertConflict(() -> pair.real().scan(Range.all()));
             commit(pair);

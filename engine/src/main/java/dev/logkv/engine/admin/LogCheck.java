@@ -68,18 +68,18 @@ final class LogCheck {
         List<Loss> torn = new ArrayList<>();
         log.salvage(storeId, anchor, 1, count, damaged::add, torn::add);
         List<Loss> problems = new ArrayList<>();
-        boolean isRefusalTold = refusal == null;
+        boolean isRefusalReported = refusal == null;
         for (int i = 0; i < damaged.size(); i++) {
             Loss loss = damaged.get(i);
             long end = end(damaged, i);
             if (refusal != null && isWithin(refusal, loss, end)) {
                 problems.add(withCount(refusal, loss.operations()));
-                isRefusalTold = true;
+                isRefusalReported = true;
             } else if (!findings.isDamaged(loss.file(), loss.offset(), end)) {
                 problems.add(loss);
             }
         }
-        if (refusal != null && !isRefusalTold) {
+        if (refusal != null && !isRefusalReported) {
             findings.problem(refusal);
         }
         problems.forEach(findings::problem);

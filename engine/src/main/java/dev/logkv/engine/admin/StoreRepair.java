@@ -373,7 +373,7 @@ final class StoreRepair {
                     catalog.filled(operation.bucket());
                 }
             }
-            tellMissing();
+            reportMissing();
             List<TableMeta> tables = outputs.finish(null);
             if (twins.any()) {
                 report.doubt(
@@ -407,7 +407,7 @@ final class StoreRepair {
     private boolean isMissing(Operation operation, long sequence, StoredValues values) {
         Loss before = missing;
         if (before == null || !BucketKey.of(operation).equals(before.from())) {
-            tellMissing();
+            reportMissing();
             missing = missingValue(operation, values);
             missingSequence = sequence;
             return missing != null;
@@ -419,7 +419,7 @@ final class StoreRepair {
         return missing != null;
     }
 
-    private void tellMissing() {
+    private void reportMissing() {
         Loss loss = missing;
         if (loss != null) {
             report.lost(loss);

@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Admission {
 
-    private final Places places;
+    private final RepositoryPaths places;
     private final Path store;
     private final StoredState state;
-    private final Contents contents;
+    private final RepositoryListing contents;
     private final Location location;
     private final CopyCheck copies;
 
-    Admission(Places places, Path store, StoredState state, Contents contents) throws IOException {
+    Admission(RepositoryPaths places, Path store, StoredState state, RepositoryListing contents)
+            throws IOException {
         this.places = places;
         this.store = store;
         this.state = state;
@@ -42,7 +43,7 @@ final class Admission {
     record Admitted(Lineage lineage, @Nullable StoredBackup previous) {
 
         /** Returns whether the store starts a new series alongside existing ones. */
-        boolean isNewCopy(Contents contents) {
+        boolean isNewCopy(RepositoryListing contents) {
             return !contents.backups().isEmpty()
                     && !lineage.isAdopting()
                     && lineage.series() == contents.nextNumber();

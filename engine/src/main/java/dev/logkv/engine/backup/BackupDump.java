@@ -23,7 +23,7 @@ public final class BackupDump {
      * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
-        byte[] bytes = Contents.content(file);
+        byte[] bytes = RepositoryListing.content(file);
         MemorySegment header = MemorySegment.ofArray(bytes);
         long number = bytes.length < Envelope.BYTES ? 0 : Envelope.fileNumber(header);
         StoredBackup backup = BackupFormat.read(bytes, number);

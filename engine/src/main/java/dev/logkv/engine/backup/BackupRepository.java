@@ -45,7 +45,7 @@ public final class BackupRepository {
     private final Scheduler scheduler;
     private final InstantSource clock;
     private final RandomGenerator random;
-    private final Places places;
+    private final RepositoryPaths places;
 
     /**
      * Creates a handle on a repository.
@@ -61,11 +61,14 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             Path path) {
-        this(scheduler, clock, random, new Places(fileSystem, path, false));
+        this(scheduler, clock, random, new RepositoryPaths(fileSystem, path, false));
     }
 
     private BackupRepository(
-            Scheduler scheduler, InstantSource clock, RandomGenerator random, Places places) {
+            Scheduler scheduler,
+            InstantSource clock,
+            RandomGenerator random,
+            RepositoryPaths places) {
         this.fileSystem = places.fileSystem();
         this.scheduler = scheduler;
         this.clock = clock;
@@ -86,7 +89,7 @@ public final class BackupRepository {
     /** See {@link Backup#adopting}. */
     public BackupRepository adopting() {
         return new BackupRepository(
-                scheduler, clock, random, new Places(fileSystem, places.path(), true));
+                scheduler, clock, random, new RepositoryPaths(fileSystem, places.path(), true));
     }
 
     /** See {@link Backup#create}. */
@@ -119,19 +122,19 @@ public final class BackupRepository {
             Path store,
             Duration every,
             int keep,
-            Predicate<? super Backup.Created> goesOn,
+            Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        Following following =
+        BackupFollower following =
                 call(
                         FOLLOW,
                         ProgressListener.NONE,
-                        _ -> Following.begin(places, clock, store, every, keep));
+                        _ -> BackupFollower.begin(places, clock, store, every, keep));
         try {
             while (true) {
                 Backup.Created made = call(FOLLOW, listener, following::round);
                 log(following.warnings);
-                if (!goesOn.test(made)) {
+                if (!shouldContinue.test(made)) {
                     return;
                 }
                 scheduler.pause(ROUND_NANOS);
@@ -194,7 +197,7 @@ public final class BackupRepository {
                 ProgressListener.NONE,
                 _ -> {
                     try (Directory directory = places.open()) {
-                        return Reports.listing(Contents.of(directory));
+                        return Reports.listing(RepositoryListing.of(directory));
                     }
                 });
     }
@@ -257,7 +260,7 @@ public final class BackupRepository {
         long began = System.nanoTime();
         places.checkTarget(target);
         try (Directory directory = places.openShared()) {
-            Contents contents = Contents.of(directory);
+            RepositoryListing contents = RepositoryListing.of(directory);
             long nowMillis = clock.millis();
             List<RestorePlan> plans = RestorePlan.all(directory, contents, point, line, nowMillis);
             if (line == ANY_LINE && !(point instanceof RestorePoint.OfBackup)) {

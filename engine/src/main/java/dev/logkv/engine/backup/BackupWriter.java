@@ -39,7 +39,7 @@ final class BackupWriter {
                     + " the store. If it replaces that copy, back it up once with --adopt"
                     + " (Backup.adopting)";
 
-    private final Contents contents;
+    private final RepositoryListing contents;
     private final StoredState state;
     private final FileIntake files;
     private final LogIntake logs;
@@ -62,7 +62,10 @@ final class BackupWriter {
     }
 
     private BackupWriter(
-            Directory repository, Contents contents, StoredState state, FileCopier copier) {
+            Directory repository,
+            RepositoryListing contents,
+            StoredState state,
+            FileCopier copier) {
         this.contents = contents;
         this.state = state;
         this.copier = copier;
@@ -80,7 +83,7 @@ final class BackupWriter {
      * @throws IllegalArgumentException if the store is not {@linkplain Admission admitted}
      */
     static Written backUp(
-            Places places,
+            RepositoryPaths places,
             Path store,
             Directory repository,
             long nowMillis,
@@ -89,7 +92,7 @@ final class BackupWriter {
             ProgressListener listener)
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            Contents contents = Sweep.unfinished(repository);
+            RepositoryListing contents = Sweep.unfinished(repository);
             Admission.Admitted admitted = new Admission(places, store, state, contents).decide();
             List<String> warnings = new ArrayList<>();
             Consumer<LogKVException.Corruption> gaps =

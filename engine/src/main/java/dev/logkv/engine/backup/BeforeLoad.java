@@ -29,12 +29,12 @@ final class BeforeLoad {
      * @param gaps receives corruption that prevents the extra backup
      * @return the updated contents of the repository
      */
-    static Contents add(
+    static RepositoryListing add(
             FileSystem fileSystem,
             Path store,
             StoredState state,
             Directory repository,
-            Contents contents,
+            RepositoryListing contents,
             Admission.Admitted admitted,
             long nowMillis,
             Consumer<LogKVException.Corruption> gaps)
@@ -57,7 +57,7 @@ final class BeforeLoad {
         } catch (LogGap | LogTail.SegmentGone missed) {
             // the backup of the current state is complete without this part of the log
         }
-        return Contents.of(repository);
+        return RepositoryListing.of(repository);
     }
 
     private static boolean isLoadedAfter(StoredBackup backup, StoredState state) {

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * @param storeId its store id
  * @param branch its branch id
  */
-record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
+record CopyCheck(RepositoryPaths places, Location location, UUID storeId, UUID branch) {
 
     /**
      * Checks the backup that a restore chose by default.
@@ -25,7 +25,8 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
      * @throws IllegalArgumentException if it is the backup of a copy, and the original has earlier
      *     backups
      */
-    static void checkDefault(Places places, Contents contents, StoredBackup chosen) {
+    static void checkDefault(
+            RepositoryPaths places, RepositoryListing contents, StoredBackup chosen) {
         List<Series> all = Series.all(contents.backups());
         List<Series> earlier =
                 all.stream().takeWhile(series -> !series.backups().contains(chosen)).toList();
@@ -47,7 +48,7 @@ record CopyCheck(Places places, Location location, UUID storeId, UUID branch) {
         }
     }
 
-    private static String text(StoredBackup backup, Contents contents) {
+    private static String text(StoredBackup backup, RepositoryListing contents) {
         Location source = backup.lineage().location();
         return "backup %s (timeline %s%s)"
                 .formatted(

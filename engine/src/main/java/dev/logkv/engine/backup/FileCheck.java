@@ -45,7 +45,7 @@ final class FileCheck {
 
     /** Reads a file that a restore needs, and throws if it is corrupt or missing. */
     void require(StoredFile file) throws IOException {
-        LogKVException.Corruption problem = problemOf(file.name(), Need.of(file));
+        LogKVException.Corruption problem = problemOf(file.name(), FileRequirement.of(file));
         if (problem != null) {
             throw refusal(problem);
         }
@@ -66,7 +66,9 @@ final class FileCheck {
         for (StoredFile file : plan.allFiles()) {
             if (!checked.containsKey(file)) {
                 copier.expect(file.bytes());
-                checked.put(file, Optional.ofNullable(problemOf(file.name(), Need.of(file))));
+                checked.put(
+                        file,
+                        Optional.ofNullable(problemOf(file.name(), FileRequirement.of(file))));
             }
             if (checked.get(file).isPresent()) {
                 return false;
@@ -76,7 +78,8 @@ final class FileCheck {
     }
 
     /** Returns the corruption in a file, or null if it is intact. */
-    LogKVException.@Nullable Corruption problemOf(String name, Need need) throws IOException {
+    LogKVException.@Nullable Corruption problemOf(String name, FileRequirement need)
+            throws IOException {
         try (StoreFile file = repository.openIfPresent(name)) {
             if (file == null) {
                 copier.skip(need.bytes());
@@ -98,7 +101,7 @@ final class FileCheck {
         }
     }
 
-    private LogKVException.@Nullable Corruption problemOf(StoreFile file, Need need) {
+    private LogKVException.@Nullable Corruption problemOf(StoreFile file, FileRequirement need) {
         CRC32C checksum = new CRC32C();
         long at = 0;
         for (Map.Entry<Long, Integer> expected : need.checksums().entrySet()) {

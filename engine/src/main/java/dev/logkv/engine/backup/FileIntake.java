@@ -39,7 +39,7 @@ final class FileIntake {
 
     private long newBytes;
 
-    FileIntake(Directory repository, UUID storeId, Contents contents, FileCopier copier) {
+    FileIntake(Directory repository, UUID storeId, RepositoryListing contents, FileCopier copier) {
         for (String name : contents.names()) {
             if (RepositoryFiles.isStored(name)) {
                 stored.computeIfAbsent(RepositoryFiles.storeName(name), _ -> new ArrayList<>())

@@ -44,7 +44,7 @@ final class LogIntake {
 
     private record Sealed(StoredFile file, long lastMillis) {}
 
-    LogIntake(Directory repository, UUID storeId, Contents contents, FileCopier copier) {
+    LogIntake(Directory repository, UUID storeId, RepositoryListing contents, FileCopier copier) {
         this.repository = repository;
         this.storeId = storeId;
         this.copier = copier;

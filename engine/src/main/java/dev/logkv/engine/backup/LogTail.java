@@ -71,7 +71,7 @@ final class LogTail implements AutoCloseable {
                 new LogIntake(
                         repository,
                         backup.storeId(),
-                        Contents.of(repository),
+                        RepositoryListing.of(repository),
                         new FileCopier((_, _) -> {}, 0));
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();

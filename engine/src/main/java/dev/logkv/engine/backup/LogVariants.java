@@ -38,7 +38,7 @@ final class LogVariants {
     /** Whether all backups are readable. Only then may unreferenced bytes be overwritten. */
     private final boolean isComplete;
 
-    LogVariants(Directory repository, Contents contents) {
+    LogVariants(Directory repository, RepositoryListing contents) {
         this.repository = repository;
         this.isComplete = contents.damaged().isEmpty();
         for (StoredBackup backup : contents.backups()) {

@@ -16,7 +16,7 @@ final class Reports {
 
     private Reports() {}
 
-    static Backup.Listing listing(Contents contents) {
+    static Backup.Listing listing(RepositoryListing contents) {
         Map<Long, Integer> stores = new HashMap<>();
         List<Series> series = Series.all(contents.backups());
         for (int i = 0; i < series.size(); i++) {
@@ -53,7 +53,7 @@ final class Reports {
     }
 
     /** Returns the backups whose {@code .backup} file is corrupt. */
-    static List<Backup.Problem> damaged(Contents contents) {
+    static List<Backup.Problem> damaged(RepositoryListing contents) {
         return contents.damaged().entrySet().stream()
                 .map(damaged -> problem(damaged.getValue(), List.of(damaged.getKey())))
                 .toList();

@@ -23,17 +23,17 @@ final class RepositoryCheck {
     private RepositoryCheck() {}
 
     static Backup.Verified run(Directory directory, ProgressListener listener) throws IOException {
-        Contents contents = Contents.of(directory);
+        RepositoryListing contents = RepositoryListing.of(directory);
         if (contents.backups().isEmpty() && contents.damaged().isEmpty()) {
             throw new IllegalArgumentException(
                     "there are no backups in %s: none was completed".formatted(directory.path()));
         }
-        SortedMap<String, Need> needs = Need.ofAll(contents.backups());
-        long bytes = needs.values().stream().mapToLong(Need::bytes).sum();
+        SortedMap<String, FileRequirement> needs = FileRequirement.ofAll(contents.backups());
+        long bytes = needs.values().stream().mapToLong(FileRequirement::bytes).sum();
         FileCheck check = new FileCheck(directory, new FileCopier(listener, bytes));
         Map<String, LogKVException.Corruption> damage = damage(needs, needs.keySet(), check);
-        Contents present = Contents.of(directory);
-        SortedMap<String, Need> presentNeeds = Need.ofAll(present.backups());
+        RepositoryListing present = RepositoryListing.of(directory);
+        SortedMap<String, FileRequirement> presentNeeds = FileRequirement.ofAll(present.backups());
         if (!damage.isEmpty()) { // recheck: a file may have been pruned meanwhile
             damage = damage(presentNeeds, damage.keySet(), check);
         }
@@ -62,10 +62,11 @@ final class RepositoryCheck {
      * Checks those of the named files that are needed, and returns their corruption by file name.
      */
     private static SortedMap<String, LogKVException.Corruption> damage(
-            SortedMap<String, Need> needs, Set<String> names, FileCheck check) throws IOException {
+            SortedMap<String, FileRequirement> needs, Set<String> names, FileCheck check)
+            throws IOException {
         SortedMap<String, LogKVException.Corruption> damage = new TreeMap<>();
         for (String name : names) {
-            Need need = needs.get(name);
+            FileRequirement need = needs.get(name);
             LogKVException.Corruption problem = need == null ? null : check.problemOf(name, need);
             if (problem != null) {
                 damage.put(name, problem);
@@ -75,7 +76,8 @@ final class RepositoryCheck {
     }
 
     /** Returns whether a backup can be restored without the lost files. */
-    private static boolean isSound(Contents contents, StoredBackup backup, Set<String> lost) {
+    private static boolean isSound(
+            RepositoryListing contents, StoredBackup backup, Set<String> lost) {
         return RestorePlan.toEndOf(backup, contents).stream()
                 .anyMatch(
                         plan ->

@@ -40,7 +40,11 @@ record RestorePlan(
      * @throws LogKVException.Corruption if the required backup file is corrupt
      */
     static List<RestorePlan> all(
-            Directory repository, Contents contents, RestorePoint point, int line, long nowMillis)
+            Directory repository,
+            RepositoryListing contents,
+            RestorePoint point,
+            int line,
+            long nowMillis)
             throws IOException {
         return switch (point) {
             case RestorePoint.Newest() -> toEndOf(newest(contents), contents);
@@ -53,7 +57,7 @@ record RestorePlan(
     }
 
     /** Returns the newest backup, or throws if there is none or its file is corrupt. */
-    static StoredBackup newest(Contents contents) {
+    static StoredBackup newest(RepositoryListing contents) {
         if (contents.backups().isEmpty() && contents.damaged().isEmpty()) {
             throw new IllegalArgumentException("there is no backup yet");
         }
@@ -71,7 +75,7 @@ record RestorePlan(
         return contents.backups().getLast();
     }
 
-    private static StoredBackup numbered(Contents contents, long number) {
+    private static StoredBackup numbered(RepositoryListing contents, long number) {
         LogKVException.Corruption problem = contents.damaged().get(number);
         if (problem != null) {
             throw problem;
@@ -83,7 +87,7 @@ record RestorePlan(
     }
 
     /** Returns all plans that reach the end of a backup. */
-    static List<RestorePlan> toEndOf(StoredBackup backup, Contents contents) {
+    static List<RestorePlan> toEndOf(StoredBackup backup, RepositoryListing contents) {
         List<StoredBackup> until =
                 contents.backups().stream()
                         .filter(other -> other.number() <= backup.number())
@@ -93,7 +97,7 @@ record RestorePlan(
     }
 
     /** Looks up a sequence number in the newest history that starts at or before it. */
-    private static List<RestorePlan> upTo(long sequence, Contents contents, int line) {
+    private static List<RestorePlan> upTo(long sequence, RepositoryListing contents, int line) {
         boolean isAnyLine = line == BackupRepository.ANY_LINE;
         newest(contents);
         String earlier = null;
@@ -119,7 +123,7 @@ record RestorePlan(
                         + otherLines(sequence, contents));
     }
 
-    private static String otherLines(long sequence, Contents contents) {
+    private static String otherLines(long sequence, RepositoryListing contents) {
         String lines =
                 History.all(contents.backups()).stream()
                         .filter(history -> history.firstSequence() <= sequence)

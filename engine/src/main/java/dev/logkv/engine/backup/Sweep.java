@@ -38,13 +38,13 @@ final class Sweep {
     /**
      * Deletes the temporary files of an interrupted backup, and returns the repository's contents.
      */
-    static Contents unfinished(Directory directory) throws IOException {
+    static RepositoryListing unfinished(Directory directory) throws IOException {
         for (String name : directory.list()) {
             if (RepositoryFiles.isUnfinished(name) && RepositoryFiles.isOwn(name)) {
                 directory.delete(name);
             }
         }
-        return Contents.of(directory);
+        return RepositoryListing.of(directory);
     }
 
     /**
@@ -64,7 +64,7 @@ final class Sweep {
      * corrupt, because that backup's needs are unknown.
      */
     private static long deleteUnneeded(Directory directory) throws IOException {
-        Contents contents = Contents.of(directory);
+        RepositoryListing contents = RepositoryListing.of(directory);
         if (!contents.damaged().isEmpty()) {
             return 0;
         }
@@ -80,8 +80,9 @@ final class Sweep {
      *
      * @return the names of the files that are still needed
      */
-    private static Set<String> separate(Contents contents, Directory directory) throws IOException {
-        Set<String> needed = new HashSet<>(Need.ofAll(contents.backups()).keySet());
+    private static Set<String> separate(RepositoryListing contents, Directory directory)
+            throws IOException {
+        Set<String> needed = new HashSet<>(FileRequirement.ofAll(contents.backups()).keySet());
         for (StoredBackup backup : contents.backups()) {
             StoredBackup separated = backup.fromFirstOf(needed);
             if (separated.parts().size() < backup.parts().size()) {
@@ -110,7 +111,7 @@ final class Sweep {
      * deleted ones needed. Deletes nothing while a restore is running.
      */
     static Backup.Pruned prune(Directory directory, int keep) throws IOException {
-        List<Long> expired = expired(Contents.of(directory), keep);
+        List<Long> expired = expired(RepositoryListing.of(directory), keep);
         try (Directory.Exclusion exclusion = directory.exclude()) {
             if (exclusion == null) {
                 return new Backup.Pruned(0, 0, !expired.isEmpty());
@@ -127,7 +128,7 @@ final class Sweep {
      * A corrupt backup does not count toward {@code keep}, and expires only once it is older than
      * the kept ones.
      */
-    private static List<Long> expired(Contents contents, int keep) {
+    private static List<Long> expired(RepositoryListing contents, int keep) {
         Set<Long> expired = new TreeSet<>();
         for (Series series : Series.all(contents.backups())) {
             long oldest = series.oldestKept(keep);

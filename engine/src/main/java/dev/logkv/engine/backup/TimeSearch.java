@@ -20,7 +20,7 @@ final class TimeSearch {
     private static final int CROSSINGS_MAX = 8;
 
     private final Directory repository;
-    private final Contents contents;
+    private final RepositoryListing contents;
     private final long millis;
     private final long nowMillis;
 
@@ -31,7 +31,7 @@ final class TimeSearch {
      *
      * @param millis the target time
      */
-    TimeSearch(Directory repository, Contents contents, long millis, long nowMillis) {
+    TimeSearch(Directory repository, RepositoryListing contents, long millis, long nowMillis) {
         this.repository = repository;
         this.contents = contents;
         this.millis = millis;

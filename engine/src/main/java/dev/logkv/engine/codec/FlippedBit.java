@@ -28,8 +28,8 @@ public final class FlippedBit {
      * @param expected the expected CRC32C
      * @return the index of the corrected byte, or -1 if no single bit explains the checksum
      */
-    public static int mend(byte[] bytes, int expected) {
-        return mend(bytes, bytes.length, expected);
+    public static int correct(byte[] bytes, int expected) {
+        return correct(bytes, bytes.length, expected);
     }
 
     /**
@@ -38,7 +38,7 @@ public final class FlippedBit {
      *
      * @return the index of the corrected byte, or -1 if no single bit explains the checksum
      */
-    public static int mendSealed(byte[] bytes) {
+    public static int correctSealed(byte[] bytes) {
         int length = bytes.length - Integer.BYTES;
         MemorySegment sealed = MemorySegment.ofArray(bytes);
         int expected = sealed.get(Layouts.U32, length);
@@ -47,10 +47,10 @@ public final class FlippedBit {
             sealed.set(Layouts.U32, length, actual);
             return length + Integer.numberOfTrailingZeros(actual ^ expected) / Byte.SIZE;
         }
-        return mend(bytes, length, expected);
+        return correct(bytes, length, expected);
     }
 
-    private static int mend(byte[] bytes, int length, int expected) {
+    private static int correct(byte[] bytes, int length, int expected) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         int wanted = (int) crc.getValue() ^ expected;

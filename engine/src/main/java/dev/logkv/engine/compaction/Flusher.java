@@ -105,7 +105,7 @@ public final class Flusher {
                 if (operation.kind() == OperationKind.DELETE_RANGE) {
                     continue;
                 }
-                if (!progress.goesOn()) {
+                if (!progress.shouldContinue()) {
                     return null;
                 }
                 BucketKey end = division.endBefore(operation, outputs.bytes());

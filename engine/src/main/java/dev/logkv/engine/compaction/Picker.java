@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * level, so an entry is written about once per level. The bottom level is a single run with nearly
  * all of the data. A scan or a read of old keys therefore meets one run rather than several, and
  * space amplification is low. A compaction into the bottom level rewrites all of it, however small
- * the input, so it starts only when the upper levels together are large enough ({@link Payoff}). In
- * an idle store, it competes with no writes and the threshold is much lower. A small store with
- * frequent scans is kept in one run.
+ * the input, so it starts only when the upper levels together are large enough ({@link
+ * BottomLevelCost}). In an idle store, it competes with no writes and the threshold is much lower.
+ * A small store with frequent scans is kept in one run.
  *
  * <p><b>Rounds.</b> A round is one complete compaction, from its first step to its last. The first
  * step marks the source runs, and later steps continue with the same ones. Runs added in the
  * meantime stay above them and wait. A full level waits only if the next round will be worth it
- * ({@link Fullness}), because each run adds read amplification and a round into the bottom level
- * may take long. Otherwise its runs are compacted one level down, even if some are already sources
- * of a bottom round. Those leave that round, which continues with its remaining sources. Every
- * operation thus stays above the older operations on its key.
+ * ({@link LevelTriggers}), because each run adds read amplification and a round into the bottom
+ * level may take long. Otherwise its runs are compacted one level down, even if some are already
+ * sources of a bottom round. Those leave that round, which continues with its remaining sources.
+ * Every operation thus stays above the older operations on its key.
  *
  * <p><b>Trivial moves and drops.</b> A table that overlaps nothing else in its round moves down
  * without being rewritten, so entries written in key order are never rewritten. A table is dropped
@@ -73,13 +73,13 @@ public final class Picker {
     private final TreeShape shape;
     private final ValueSettings valueSettings;
     private final StepSpace space;
-    private final Fullness fullness;
+    private final LevelTriggers fullness;
 
     public Picker(TreeShape shape, ValueSettings valueSettings) {
         this.shape = shape;
         this.valueSettings = valueSettings;
         this.space = new StepSpace(shape);
-        this.fullness = new Fullness(shape);
+        this.fullness = new LevelTriggers(shape);
     }
 
     /** Returns the next step. */
@@ -112,7 +112,10 @@ public final class Picker {
                 && (bottom == null
                         || bottom.tables().stream()
                                 .filter(table -> isAsked(table, input))
-                                .noneMatch(table -> Waste.removable(table, version, input) > 0))
+                                .noneMatch(
+                                        table ->
+                                                GarbageEstimate.removable(table, version, input)
+                                                        > 0))
                 && Collections.disjoint(Relocation.toBound(version), input.backlog().segments());
     }
 
@@ -185,7 +188,9 @@ public final class Picker {
     public static long nextExpiryMillis(Version version, long nowMillis) {
         return version.runs().stream()
                 .flatMap(run -> run.tables().stream())
-                .mapToLong(table -> Waste.nextExpiryMillis(table, WASTE_WHEN_IDLE, nowMillis))
+                .mapToLong(
+                        table ->
+                                GarbageEstimate.nextExpiryMillis(table, WASTE_WHEN_IDLE, nowMillis))
                 .min()
                 .orElse(NEVER);
     }
@@ -269,8 +274,8 @@ public final class Picker {
 
     private static boolean isEnough(List<Run> sources, Tree tree, PickerInput input) {
         return input.idle()
-                ? Payoff.isEnoughAtRest(sources, tree.bottom())
-                : Payoff.isEnoughUnderLoad(sources, tree.bottom());
+                ? BottomLevelCost.isEnoughWhenIdle(sources, tree.bottom())
+                : BottomLevelCost.isEnoughUnderLoad(sources, tree.bottom());
     }
 
     /** Returns a round into the bottom level that was requested or is worth its cost, or null. */
@@ -280,14 +285,15 @@ public final class Picker {
             return new Round(asked, tree.bottomTarget());
         }
         List<Run> all = tree.aboveBottom(0);
-        if (input.backlog().segments().isEmpty() && Payoff.isToldWhatIsDead(all, tree.bottom())) {
+        if (input.backlog().segments().isEmpty()
+                && BottomLevelCost.revealsDeadValues(all, tree.bottom())) {
             return new Round(all, tree.bottomTarget());
         }
-        if (Payoff.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
+        if (BottomLevelCost.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
             return new Round(all, tree.bottomTarget());
         }
         if (input.wantedBytes() > 0
-                && Payoff.bytesBack(all, tree.bottom()) >= input.wantedBytes()) {
+                && BottomLevelCost.bytesBack(all, tree.bottom()) >= input.wantedBytes()) {
             return new Round(all, tree.bottomTarget());
         }
         List<Run> sources = input.idle() || fullness.isLarge(tree) ? all : tree.aboveBottom(1);
@@ -300,7 +306,7 @@ public final class Picker {
      * Returns the runs to compact into the bottom level for a backlog: its newest eligible run and
      * all older upper runs.
      */
-    private static List<Run> asked(Tree tree, Backlog backlog) {
+    private static List<Run> asked(Tree tree, ManualCompaction backlog) {
         List<Run> sources = tree.aboveBottom(0);
         for (int i = 0; i < sources.size(); i++) {
             if (backlog.runs().contains(sources.get(i).id())) {
@@ -337,7 +343,7 @@ public final class Picker {
         }
         if (round.target().level() == Version.BOTTOM
                 && (table.properties().rangeDeletions() > 0
-                        || Waste.of(table, input.nowMillis()) >= WASTE_WHEN_IDLE)) {
+                        || GarbageEstimate.of(table, input.nowMillis()) >= WASTE_WHEN_IDLE)) {
             return false;
         }
         return tree.runsOf(round).stream()
@@ -357,7 +363,7 @@ public final class Picker {
         List<TableOfRun> expired = new ArrayList<>();
         for (Run run : version.runs()) {
             for (TableMeta table : run.tables()) {
-                if (Waste.isAllExpired(table, input.nowMillis())
+                if (GarbageEstimate.isAllExpired(table, input.nowMillis())
                         && !overlapsAny(version.olderThan(run.id()), table)) {
                     expired.add(new TableOfRun(run.id(), table.number()));
                 }
@@ -402,9 +408,11 @@ public final class Picker {
         return bottom.tables().stream()
                 .filter(
                         table ->
-                                Waste.removable(table, version, input)
+                                GarbageEstimate.removable(table, version, input)
                                         >= (isAsked(table, input) ? Double.MIN_VALUE : threshold))
-                .max(Comparator.comparingDouble(table -> Waste.removable(table, version, input)))
+                .max(
+                        Comparator.comparingDouble(
+                                table -> GarbageEstimate.removable(table, version, input)))
                 .map(table -> rewrite(bottom, table, leaving, input))
                 .orElse(new Plan.Nothing());
     }

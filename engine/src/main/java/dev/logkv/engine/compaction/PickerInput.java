@@ -16,7 +16,7 @@ public record PickerInput(
         long oldestSnapshot,
         long nowMillis,
         boolean idle,
-        Backlog backlog,
+        ManualCompaction backlog,
         long freeBytes,
         long wantedBytes,
         long scans) {}

@@ -48,7 +48,7 @@ public final class Progress {
     }
 
     /** Counts an operation and returns whether to continue. */
-    boolean goesOn() {
+    boolean shouldContinue() {
         return ++operations % OPERATIONS_BETWEEN != 0 || !stopped.getAsBoolean();
     }
 }

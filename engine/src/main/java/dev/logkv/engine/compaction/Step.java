@@ -63,7 +63,7 @@ final class Step {
                 BucketKey.earlier(
                         cursor.nextOfSources(), inputs.nextDeletion(BucketKey.startOf(0)));
         while (cursor.next()) {
-            if (!progress.goesOn()) {
+            if (!progress.shouldContinue()) {
                 return false;
             }
             Operation operation = cursor.operation();

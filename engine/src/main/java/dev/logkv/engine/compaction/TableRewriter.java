@@ -52,7 +52,7 @@ public final class TableRewriter {
     /** Returns whether any entry is dead. Reads up to the whole table. */
     public boolean hasDeadEntry() {
         TableCursor cursor = table.cursorForMerge(meta.first());
-        while (cursor.next() && context.progress().goesOn()) {
+        while (cursor.next() && context.progress().shouldContinue()) {
             if (isDead(cursor.operation())) {
                 return true;
             }
@@ -154,7 +154,7 @@ public final class TableRewriter {
         try (TableOutputs outputs =
                 new TableOutputs(tools, retention, values, context.progress())) {
             while (entries.next()) {
-                if (!context.progress().goesOn()) {
+                if (!context.progress().shouldContinue()) {
                     return null;
                 }
                 if (!isHidden(entries.operation())) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * and the end of the range that it covers.
  *
  * <p>Nearly every lookup takes one binary search in the non-overlapping {@link Fragments}. A second
- * search, in {@link Covers}, is needed only if the newest covering deletion is too new for the
- * reader: an old snapshot, or a read that a writer has overtaken. The first such reader builds that
- * index; lookups do not otherwise allocate.
+ * search, in {@link RangeDeletionIndex}, is needed only if the newest covering deletion is too new
+ * for the reader: an old snapshot, or a read that a writer has overtaken. The first such reader
+ * builds that index; lookups do not otherwise allocate.
  */
 public final class RangeDeletions {
 
@@ -30,7 +30,7 @@ public final class RangeDeletions {
     private final long sequenceMax;
 
     /** Built lazily. Racing threads build equal instances. */
-    private volatile @Nullable Covers covers;
+    private volatile @Nullable RangeDeletionIndex covers;
 
     private RangeDeletions(List<RangeDeletion> ordered) {
         this.ordered = ordered;
@@ -144,10 +144,10 @@ public final class RangeDeletions {
         }
     }
 
-    private Covers covers() {
-        Covers known = covers;
+    private RangeDeletionIndex covers() {
+        RangeDeletionIndex known = covers;
         if (known == null) {
-            known = new Covers(ordered);
+            known = new RangeDeletionIndex(ordered);
             covers = known;
         }
         return known;

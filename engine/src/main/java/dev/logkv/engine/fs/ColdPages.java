@@ -54,9 +54,10 @@ public final class ColdPages {
         if (residency == null || (offset >= known.from && end <= known.to)) {
             return;
         }
-        boolean goesOn = offset >= known.from && offset <= known.to;
-        long from = goesOn ? known.to : offset & -PIECE_BYTES;
-        long ahead = goesOn ? Math.min(2 * (known.to - known.from), AHEAD_BYTES_MAX) : PIECE_BYTES;
+        boolean isSequential = offset >= known.from && offset <= known.to;
+        long from = isSequential ? known.to : offset & -PIECE_BYTES;
+        long ahead =
+                isSequential ? Math.min(2 * (known.to - known.from), AHEAD_BYTES_MAX) : PIECE_BYTES;
         long to = Math.min(Math.max(end, from + ahead), file.byteSize());
         residency.load(name, file, from, to - from);
         last = new Window(from, to);

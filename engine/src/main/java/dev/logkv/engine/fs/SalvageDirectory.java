@@ -45,7 +45,7 @@ public final class SalvageDirectory extends ReadOnlyDirectory {
 
     @Override
     public StoreFile open(String name) throws IOException {
-        return new ReadableFile(directory.open(name), isSearched.test(name), this::isDamaged);
+        return new SalvageFile(directory.open(name), isSearched.test(name), this::isDamaged);
     }
 
     private void isDamaged(String name, long offset, IOException reason) {

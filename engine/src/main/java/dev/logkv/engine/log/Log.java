@@ -150,7 +150,7 @@ public final class Log {
     }
 
     /** Rescans the active segment to find its end, after an error has aborted {@link #append}. */
-    public void goOn() throws IOException {
+    public void rescanEnd() throws IOException {
         nextSequence = active.settle();
         END_POSITION.setRelease(this, active.endPosition());
     }
@@ -217,7 +217,7 @@ public final class Log {
     }
 
     /**
-     * A saved end of the log, to which {@link #takeBack} can roll back.
+     * A saved end of the log, to which {@link #rollBack} can roll back.
      *
      * @param segment the active segment
      * @param usedBytes the end offset of its last record
@@ -250,11 +250,11 @@ public final class Log {
      *
      * @throws IOException if the rollback fails; the log must not be written to again
      */
-    public void takeBack(End end) throws IOException {
+    public void rollBack(End end) throws IOException {
         if (end.segment() != active) {
             throw new IllegalStateException("cannot roll back across a segment boundary");
         }
-        active.takeBack(end.usedBytes(), end.checksum());
+        active.rollBack(end.usedBytes(), end.checksum());
         endStage();
         nextSequence = end.nextSequence();
         witnessedPosition = end.witnessedPosition();

@@ -196,7 +196,7 @@ public final class Segment {
 
     /**
      * Returns whether a record fits, including its sequence and time deltas. Always false after an
-     * incomplete {@link #takeBack}.
+     * incomplete {@link #rollBack}.
      */
     boolean hasRoom(long recordBytes, long sequence, long nowMillis) {
         return !isSpoiled
@@ -332,7 +332,7 @@ public final class Segment {
      * @param checksum the checksum of that record
      * @throws IllegalStateException if the first rolled-back record cannot be cleared
      */
-    void takeBack(long end, int checksum) throws IOException {
+    void rollBack(long end, int checksum) throws IOException {
         long to = usedBytes + endMarkBytes(usedBytes);
         MappedStores.clear(bytes, end, to);
         MemorySegment left = MemorySegment.ofArray(new byte[MappedStores.PAGE_BYTES]);

@@ -182,7 +182,7 @@ final class EntrySorter {
         }
         int index = nextVarying(varying, firstByte);
         if (index == Long.BYTES) {
-            if (depth == BUCKET_DEPTH || (varying != 0 && goesOnAfter(depth))) {
+            if (depth == BUCKET_DEPTH || (varying != 0 && continuesAfter(depth))) {
                 push(from, to, depth + Long.BYTES);
             } else {
                 splitByPivot(from, to, depth);
@@ -200,7 +200,7 @@ final class EntrySorter {
     }
 
     /** Returns whether every key of the group extends beyond its window. */
-    private boolean goesOnAfter(int depth) {
+    private boolean continuesAfter(int depth) {
         return shortestBytes - depth > Long.BYTES;
     }
 

@@ -1,7 +1,7 @@
 package dev.logkv.engine.memtable;
 
 import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Touched;
+import dev.logkv.engine.codec.ReadSink;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
@@ -55,7 +55,7 @@ final class EntryTable {
         for (int i = from; i < to; i++) {
             sum += firstByte(numbers[i]);
         }
-        Touched.take(sum);
+        ReadSink.take(sum);
     }
 
     /** Prefetches the operations of some slots of a {@link KeyNode}. */
@@ -64,7 +64,7 @@ final class EntryTable {
         for (int i = from; i < to; i++) {
             sum += firstByte((int) slots[i]);
         }
-        Touched.take(sum);
+        ReadSink.take(sum);
     }
 
     private byte firstByte(int number) {

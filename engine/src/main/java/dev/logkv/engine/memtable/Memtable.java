@@ -2,7 +2,7 @@ package dev.logkv.engine.memtable;
 
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.Touched;
+import dev.logkv.engine.codec.ReadSink;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
@@ -237,7 +237,7 @@ public final class Memtable implements AutoCloseable {
             sum += MemtableLayout.get(entries, found[i]);
         }
         new EntryTable(log, entries).touch(found, 0, here);
-        Touched.take(sum);
+        ReadSink.take(sum);
         return kept;
     }
 

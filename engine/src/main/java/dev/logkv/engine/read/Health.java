@@ -91,7 +91,7 @@ public final class Health {
     }
 
     /** Calls the read-only listener again if it failed, for example for lack of memory or stack. */
-    private void tellAgain(Fault present, LogKVException.ReadOnly refusal) {
+    private void notifyAgain(Fault present, LogKVException.ReadOnly refusal) {
         if (isUntold) {
             turnedReadOnly.accept(refusal);
             isUntold = false;
@@ -122,7 +122,7 @@ public final class Health {
         if (present != null) {
             LogKVException.ReadOnly refusal =
                     new LogKVException.ReadOnly(present.reason(), present.cause());
-            tellAgain(present, refusal);
+            notifyAgain(present, refusal);
             throw refusal;
         }
     }

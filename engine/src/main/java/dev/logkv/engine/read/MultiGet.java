@@ -4,7 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.Touched;
+import dev.logkv.engine.codec.ReadSink;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.memtable.Memtable;
@@ -193,6 +193,6 @@ final class MultiGet {
                 sum += file.get(Layouts.U8, offsets[i] + line * LINE_BYTES);
             }
         }
-        Touched.take(sum);
+        ReadSink.take(sum);
     }
 }

@@ -26,7 +26,7 @@ public final class Snapshots {
     /** The number of calls to {@link #sequences}. */
     private long asked;
 
-    private Runnable letGo = () -> {};
+    private Runnable onRelease = () -> {};
 
     public Snapshots(ReadState state) {
         this.state = state;
@@ -71,8 +71,8 @@ public final class Snapshots {
      * Sets the listener for the release of the oldest snapshot, if a flush or compaction may have
      * kept data for it. It runs on the thread that closes the snapshot, so it must be cheap.
      */
-    public synchronized void onLetGo(Runnable letGo) {
-        this.letGo = letGo;
+    public synchronized void onRelease(Runnable onRelease) {
+        this.onRelease = onRelease;
     }
 
     /** Takes a snapshot of the current state. The caller must {@link #release} it. */
@@ -115,7 +115,7 @@ public final class Snapshots {
             if (asked == held.asked || (after != null && after.sequence == held.sequence)) {
                 return;
             }
-            tell = letGo;
+            tell = onRelease;
         }
         tell.run();
     }

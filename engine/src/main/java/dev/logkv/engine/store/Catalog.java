@@ -216,7 +216,7 @@ final class Catalog {
      */
     FeedReader.Buckets buckets() {
         Map<Integer, String> names = new HashMap<>();
-        Beginning now = Beginning.ofSnapshot(parts);
+        ReadPoint now = ReadPoint.ofSnapshot(parts);
         try (Cursor cursor =
                 now.readPath().scan(CatalogLayout.CATALOG_ID, Range.all(), now.sequence())) {
             while (cursor.next()) {

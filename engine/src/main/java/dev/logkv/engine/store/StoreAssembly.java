@@ -255,7 +255,7 @@ final class StoreAssembly {
                         context,
                         toMerge,
                         writePath::appendedBytes,
-                        active::tidyAtRest,
+                        active::compactWhenIdle,
                         active::sealForSpace);
         health.onReadOnly(
                 reason -> {
@@ -264,7 +264,7 @@ final class StoreAssembly {
                     flush.abandon(reason);
                     compaction.abandon(reason);
                 });
-        snapshots.onLetGo(compaction::wakeIfIdle);
+        snapshots.onRelease(compaction::wakeIfIdle);
         StoreParts parts =
                 new StoreParts(
                         environment,
@@ -288,7 +288,7 @@ final class StoreAssembly {
                                 manifest.hashSeed()),
                         new ConflictChecker(state, health, manifest.hashSeed()),
                         starvationGuard,
-                        new Transacting(),
+                        new TransactionScope(),
                         writePath,
                         active,
                         groupCommit,

@@ -45,7 +45,7 @@ class StoreBucket implements Bucket {
     private final WritePath writePath;
     private final GroupCommit groupCommit;
     private final ReadPath readPath;
-    private final Transacting transacting;
+    private final TransactionScope transacting;
     private final Transactions transactions;
     private final StarvationGuard starvationGuard;
     private final Events events;
@@ -194,7 +194,7 @@ class StoreBucket implements Bucket {
             Arguments.checkValue(value);
         }
         if (transacting.get() != null) {
-            throw Transacting.refusal();
+            throw TransactionScope.refusal();
         }
         checkWritable();
         append(kind, key, value, expiryMillis, durability);

@@ -59,7 +59,7 @@ final class StoreFeed implements ChangeFeed {
     private final @Nullable FeedHold hold;
 
     private final FileAction unlock;
-    private final PassedPlaces passed = new PassedPlaces();
+    private final UnacknowledgedPositions passed = new UnacknowledgedPositions();
     private final Queue<FeedReader.Found> ahead = new ArrayDeque<>();
 
     /** Buckets created since {@link #next} last returned. */
@@ -197,8 +197,8 @@ final class StoreFeed implements ChangeFeed {
     }
 
     @Override
-    public @Nullable ChangeBatch next(Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + min(patience, PATIENCE_MAX).toNanos();
+    public @Nullable ChangeBatch next(Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + min(timeout, PATIENCE_MAX).toNanos();
         long pause = LOOK_MILLIS_MIN;
         while (true) {
             ChangeBatch batch = poll();

@@ -8,9 +8,9 @@ import dev.logkv.LogKVException;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.feed.FeedHold;
 import dev.logkv.engine.feed.FeedLosses;
-import dev.logkv.engine.feed.FeedPlace;
 import dev.logkv.engine.feed.FeedPoint;
 import dev.logkv.engine.feed.FeedReader;
+import dev.logkv.engine.feed.FeedSeek;
 import dev.logkv.engine.feed.NamedFeeds;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
@@ -361,7 +361,7 @@ final class StoreFeeds {
             case FeedStart.Now _ -> newest;
             case FeedStart.WithSnapshot _ -> snapshot == null ? newest : snapshot.sequence();
             case FeedStart.Oldest _ -> {
-                LogPosition oldest = FeedPlace.oldest(directory, loads(directory));
+                LogPosition oldest = FeedSeek.oldest(directory, loads(directory));
                 yield oldest == null ? newest : oldest.nextSequence() - 1;
             }
             case FeedStart.After(long sequence) -> {
@@ -377,9 +377,9 @@ final class StoreFeeds {
     }
 
     private LogPosition place(Directory directory, long after) throws IOException {
-        LogPosition place = FeedPlace.before(directory, after);
+        LogPosition place = FeedSeek.before(directory, after);
         if (place == null) {
-            LogPosition oldest = FeedPlace.oldest(directory, loads(directory));
+            LogPosition oldest = FeedSeek.oldest(directory, loads(directory));
             throw FeedLosses.notKept(after + 1, oldest);
         }
         return place;

@@ -44,7 +44,7 @@ record StoreParts(
         ReadPath readPath,
         ConflictChecker changes,
         StarvationGuard starvationGuard,
-        Transacting transacting,
+        TransactionScope transacting,
         WritePath writePath,
         ActiveSegment active,
         GroupCommit groupCommit,

@@ -246,7 +246,7 @@ final class StoreReader {
      * Publishes the sequence number and then the view. With the old view, the new number exposes
      * only the log that this view has, and no table lacks a version that a reader still needs. A
      * new snapshot or transaction pins its view, so the lock makes it wait until both are
-     * published; see {@link Beginning}.
+     * published; see {@link ReadPoint}.
      */
     private void show() {
         synchronized (parts.snapshots()) {

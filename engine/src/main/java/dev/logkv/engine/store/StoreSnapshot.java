@@ -32,7 +32,7 @@ final class StoreSnapshot implements Snapshot {
     /** Takes a snapshot. */
     StoreSnapshot(StoreParts parts) {
         this.store = parts.writePath();
-        Beginning taken = Beginning.ofSnapshot(parts);
+        ReadPoint taken = ReadPoint.ofSnapshot(parts);
         this.readPath = taken.readPath();
         this.sequence = taken.sequence();
         try {

@@ -59,7 +59,7 @@ final class StoreTransaction implements Transaction {
 
     private final StoreParts parts;
     private final InstantSource clock;
-    private final Beginning beginning;
+    private final ReadPoint beginning;
     private final ReadSet reads = new ReadSet();
     private final OwnWrites writes = new OwnWrites();
     private final BatchBuilder batch;
@@ -87,7 +87,7 @@ final class StoreTransaction implements Transaction {
     StoreTransaction(StoreParts parts, boolean isCallers) {
         this.parts = parts;
         this.clock = parts.environment().clock();
-        Beginning began = Beginning.ofTransaction(parts);
+        ReadPoint began = ReadPoint.ofTransaction(parts);
         this.beginning = began;
         this.batch = new BatchBuilder(parts.writePath(), clock, writes);
         try {

@@ -6,7 +6,7 @@ import dev.logkv.Expiry;
 import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import dev.logkv.engine.read.ReadSet;
-import dev.logkv.engine.store.Transacting.CallbackKind;
+import dev.logkv.engine.store.TransactionScope.CallbackKind;
 import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -66,7 +66,7 @@ final class DeletionsSection {
                             file,
                             footer.deletionsOffset(),
                             Math.toIntExact(footer.deletionsBytes()));
-            if (FlippedBit.mend(copy, footer.deletionsChecksum()) < 0) {
+            if (FlippedBit.correct(copy, footer.deletionsChecksum()) < 0) {
                 throw problem;
             }
             return read(Arena.ofAuto().allocateFrom(Layouts.U8, copy), 0, copy.length, name);

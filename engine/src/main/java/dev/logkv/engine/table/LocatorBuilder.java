@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Touched;
+import dev.logkv.engine.codec.ReadSink;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ final class LocatorBuilder implements AutoCloseable {
             long line = LocatorLayout.home(from.get(Layouts.U64, key), lines);
             sum += target.get(Layouts.U64, line * LocatorLayout.LINE_BYTES);
         }
-        Touched.take(sum);
+        ReadSink.take(sum);
     }
 
     @Override

@@ -63,7 +63,7 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
         MemorySegment index = file.asSlice(footer.indexOffset(), footer.indexBytes());
         if (footer.indexBytes() <= Integer.MAX_VALUE - Long.BYTES) {
             byte[] copy = index.toArray(Layouts.U8);
-            if (FlippedBit.mend(copy, footer.indexChecksum()) >= 0) {
+            if (FlippedBit.correct(copy, footer.indexChecksum()) >= 0) {
                 try {
                     MemorySegment mended =
                             Arena.ofAuto()

@@ -201,7 +201,7 @@ record TableFooter(
                 throw problem;
             }
             byte[] copy = file.asSlice(base).toArray(Layouts.U8);
-            int mended = FlippedBit.mendSealed(copy);
+            int mended = FlippedBit.correctSealed(copy);
             if (mended < 0) {
                 throw problem;
             }

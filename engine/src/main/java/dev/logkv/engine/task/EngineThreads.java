@@ -169,7 +169,7 @@ public final class EngineThreads {
             }
             EngineThread host = worker.thread;
             if (host != null && host.isResting) {
-                letGo(host, worker);
+                unbind(host, worker);
             }
             LockSupport.unpark(host);
             while (worker.thread != null) {
@@ -225,7 +225,7 @@ public final class EngineThreads {
             arrive(thread);
             ThreadWorker own = thread.worker;
             if (own != null && own.stopped) {
-                letGo(thread, own);
+                unbind(thread, own);
                 notifyAll();
                 own = null;
             }
@@ -332,7 +332,7 @@ public final class EngineThreads {
     }
 
     /** Unbinds a thread from a stopped worker, and drops its references to the worker. */
-    private static void letGo(EngineThread thread, ThreadWorker stopped) {
+    private static void unbind(EngineThread thread, ThreadWorker stopped) {
         thread.worker = null;
         thread.callSpare();
         stopped.thread = null;

@@ -2,8 +2,8 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.compaction.Backlog;
 import dev.logkv.engine.compaction.HiddenTables;
+import dev.logkv.engine.compaction.ManualCompaction;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Picker;
 import dev.logkv.engine.compaction.PickerInput;
@@ -51,7 +51,7 @@ public final class CompactionTask implements Task {
     private final CompactionContext context;
     private final Signal signal;
     private final LongSupplier appendedBytes;
-    private final LongUnaryOperator atRest;
+    private final LongUnaryOperator whenIdle;
     private final BooleanSupplier flushForSpace;
     private final UnflushedDeletions deletions = new UnflushedDeletions();
     private final RecentScans recentScans = new RecentScans();
@@ -73,7 +73,7 @@ public final class CompactionTask implements Task {
     // The remaining fields are confined to the task.
 
     /** The scope of the manual compaction in progress, or null if there is none. */
-    private @Nullable Backlog backlog;
+    private @Nullable ManualCompaction backlog;
 
     /** The last request that the backlog serves. Later requests get a new backlog afterwards. */
     private long backlogRequest;
@@ -93,9 +93,9 @@ public final class CompactionTask implements Task {
     /**
      * @param signal wakes this task
      * @param appendedBytes returns the total bytes written to the log
-     * @param atRest called when there are almost no writes and nothing is left to compact, with the
-     *     milliseconds since the last write; returns the milliseconds until its next call, like a
-     *     task
+     * @param whenIdle called when there are almost no writes and nothing is left to compact, with
+     *     the milliseconds since the last write; returns the milliseconds until its next call, like
+     *     a task
      * @param flushForSpace requests a flush; called when a writer lacks disk space and nothing is
      *     left to compact, or when a flush would clear a corrupt file or reclaim a deleted range;
      *     returns true if space may be freed soon
@@ -104,12 +104,12 @@ public final class CompactionTask implements Task {
             CompactionContext context,
             Signal signal,
             LongSupplier appendedBytes,
-            LongUnaryOperator atRest,
+            LongUnaryOperator whenIdle,
             BooleanSupplier flushForSpace) {
         this.context = context;
         this.signal = signal;
         this.appendedBytes = appendedBytes;
-        this.atRest = atRest;
+        this.whenIdle = whenIdle;
         this.flushForSpace = flushForSpace;
         this.lastSequence = context.state().visibleSequence();
         this.changedMillis = context.scheduler().millis();
@@ -191,7 +191,7 @@ public final class CompactionTask implements Task {
         long[] snapshots = context.snapshots().sequences();
         long now = context.snapshots().expiryMillis(context.clock());
         if (backlog == null && asked > backlogRequest) {
-            backlog = Backlog.of(version);
+            backlog = ManualCompaction.of(version);
             backlogRequest = asked;
             scrub.begin(version);
         }
@@ -201,7 +201,7 @@ public final class CompactionTask implements Task {
                         snapshots[0],
                         now,
                         tidy || wanted > 0 || isShort,
-                        backlog == null ? Backlog.NONE : backlog,
+                        backlog == null ? ManualCompaction.NONE : backlog,
                         free,
                         wanted,
                         recentScans.count(
@@ -249,7 +249,7 @@ public final class CompactionTask implements Task {
                 return awaitSpace();
             }
             if (install(containment.isolate(step))) {
-                backlog = backlog == null ? null : Backlog.of(context.tables().version());
+                backlog = backlog == null ? null : ManualCompaction.of(context.tables().version());
                 return AT_ONCE;
             }
         }
@@ -280,7 +280,7 @@ public final class CompactionTask implements Task {
             long next =
                     Math.min(
                             untilNextExpiry(version, context.clock().millis()),
-                            atRest.applyAsLong(context.scheduler().millis() - changedMillis));
+                            whenIdle.applyAsLong(context.scheduler().millis() - changedMillis));
             // Must follow atRest: from that call on, a range deletion wakes this task.
             if (deletions.isWorthAFlush(context.state(), version, context.tables())) {
                 return flushForSpace.getAsBoolean() ? SOON_MILLIS : IDLE_MILLIS;

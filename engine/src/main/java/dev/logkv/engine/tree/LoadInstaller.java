@@ -70,13 +70,13 @@ public final class LoadInstaller {
      */
     public void install(Loaded load, Runnable before) throws IOException {
         flush.flush();
-        context.throttle().beginSilence();
+        context.throttle().beginLoadStall();
         try {
             do {
                 flush.flush();
             } while (!active.install(load.sequence(), next -> install(load, next, before)));
         } finally {
-            context.throttle().endSilence();
+            context.throttle().endLoadStall();
         }
     }
 
@@ -91,7 +91,7 @@ public final class LoadInstaller {
             throw t;
         }
         if (isKept) {
-            tellReaders(last);
+            notifyReaders(last);
         }
     }
 
@@ -133,7 +133,7 @@ public final class LoadInstaller {
         }
     }
 
-    private void tellReaders(long last) {
+    private void notifyReaders(long last) {
         try {
             loaded.complete(last);
         } catch (IOException e) {

@@ -90,7 +90,7 @@ final class SegmentSet {
         try {
             open.put(segment.id(), segment);
         } catch (Throwable failure) {
-            letGo(segment);
+            closeUnlessInLog(segment);
             throw failure;
         }
     }
@@ -99,12 +99,12 @@ final class SegmentSet {
     void remove(VersionChange.AddSegment added) {
         ValueSegment segment = open.remove(added.id());
         if (segment != null) {
-            letGo(segment);
+            closeUnlessInLog(segment);
         }
     }
 
     /** Closes a segment, unless it is a log segment, whose mapping the log still owns. */
-    private static void letGo(ValueSegment segment) {
+    private static void closeUnlessInLog(ValueSegment segment) {
         if (!SegmentId.isOfLog(segment.id())) {
             segment.close();
         }

@@ -68,11 +68,14 @@ public final class ActiveSegment {
      */
     boolean inDoubt;
 
-    /** Whether a stack overflow interrupted a buffered write. {@link #mend} recovers from that. */
+    /**
+     * Whether a stack overflow interrupted a buffered write. {@link #recoverFromOverflow} recovers
+     * from that.
+     */
     boolean isBrokenOff;
 
     /** Makes the log, the memtable and the published sequence number agree again. */
-    Runnable mend = () -> {};
+    Runnable recoverFromOverflow = () -> {};
 
     /** The memtable that indexes the active segment. */
     Memtable memtable;
@@ -105,7 +108,7 @@ public final class ActiveSegment {
      * @param sync wakes the sync task at the first write after {@link #rest}
      * @param flush wakes the flush task when a memtable is sealed
      * @param merges wakes the compaction task when the segment has enough data for {@link
-     *     #tidyAtRest}
+     *     #compactWhenIdle}
      * @param ahead triggers the {@link PagePrefaulter}
      */
     public ActiveSegment(
@@ -228,7 +231,7 @@ public final class ActiveSegment {
     /** Recovers from an interrupted write if possible; otherwise makes the store read-only. */
     void poisonIfInDoubt() {
         if (isBrokenOff) {
-            mend.run();
+            recoverFromOverflow.run();
         }
         if (inDoubt) {
             health.poison(
@@ -277,7 +280,7 @@ public final class ActiveSegment {
      * @param restMillis how long the store has been idle
      * @return milliseconds until the next call, see {@link Task#run}
      */
-    public long tidyAtRest(long restMillis) {
+    public long compactWhenIdle(long restMillis) {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
             return RETRY_MILLIS;
         }
@@ -286,7 +289,7 @@ public final class ActiveSegment {
                 return Scheduler.UNTIL_WOKEN;
             }
             isCompactionIdle = restMillis >= RETRY_MILLIS;
-            return prepareAt == Long.MAX_VALUE ? sealAtRest() : shrink(restMillis);
+            return prepareAt == Long.MAX_VALUE ? sealWhenIdle() : shrink(restMillis);
         } catch (LogKVException.OutOfSpace e) {
             return Scheduler.UNTIL_WOKEN; // the next writer gets the error
         } finally {
@@ -294,7 +297,7 @@ public final class ActiveSegment {
         }
     }
 
-    private long sealAtRest() {
+    private long sealWhenIdle() {
         if (!supply.isReady()) {
             return RETRY_MILLIS;
         }

@@ -184,7 +184,7 @@ public final class Appender {
                                 + ", and could not be rolled back because another process was reading the store",
                         cause);
             }
-            log.takeBack(beforeGroup);
+            log.rollBack(beforeGroup);
         } catch (Throwable t) {
             cause.addSuppressed(t);
             return poison(reason, cause);

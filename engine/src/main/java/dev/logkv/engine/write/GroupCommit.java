@@ -334,7 +334,7 @@ public final class GroupCommit implements Task {
 
     /** Rejects new requests and fails the waiting ones. Call it after the task has stopped. */
     public void close() {
-        letNobodyIn(Health.closedException(null));
+        rejectWrites(Health.closedException(null));
     }
 
     /**
@@ -342,13 +342,13 @@ public final class GroupCommit implements Task {
      * in the file.
      */
     public void abandon(Throwable cause) {
-        letNobodyIn(
+        rejectWrites(
                 new LogKVException.Io(
                         "the store became read-only during this write, which may or may not have been stored",
                         cause));
     }
 
-    private void letNobodyIn(RuntimeException reason) {
+    private void rejectWrites(RuntimeException reason) {
         failUnanswered(reason);
         Waiting waiting;
         synchronized (this) {

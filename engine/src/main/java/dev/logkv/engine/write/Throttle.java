@@ -70,8 +70,8 @@ public final class Throttle {
     /** Whether stalls are permanently disabled. Guarded by this. */
     private boolean ended;
 
-    /** The number of unmatched {@link #beginSilence} calls. Guarded by this. */
-    private int silences;
+    /** The number of unmatched {@link #beginLoadStall} calls. Guarded by this. */
+    private int loadStalls;
 
     private volatile double debt;
 
@@ -117,7 +117,7 @@ public final class Throttle {
         synchronized (this) {
             View view = state.view();
             debt = Math.max(flushDebt(view), mergeDebt.applyAsDouble(view.version()));
-            if ((isFull(view) || silences > 0) && !ended) {
+            if ((isFull(view) || loadStalls > 0) && !ended) {
                 if (stopped == null) {
                     stopped = new CompletableFuture<>();
                 }
@@ -132,18 +132,18 @@ public final class Throttle {
     }
 
     /**
-     * Stalls all writers until {@link #endSilence}. A bulk load does this for a few milliseconds.
+     * Stalls all writers until {@link #endLoadStall}. A bulk load does this for a few milliseconds.
      */
-    public void beginSilence() {
+    public void beginLoadStall() {
         synchronized (this) {
-            silences++;
+            loadStalls++;
         }
         look();
     }
 
-    public void endSilence() {
+    public void endLoadStall() {
         synchronized (this) {
-            silences--;
+            loadStalls--;
         }
         look();
     }
@@ -210,7 +210,7 @@ public final class Throttle {
     }
 
     private synchronized Cause cause() {
-        return silences > 0 ? Cause.LOAD : Cause.MEMORY;
+        return loadStalls > 0 ? Cause.LOAD : Cause.MEMORY;
     }
 
     private LogKVException.Io tooLong(Cause cause) {

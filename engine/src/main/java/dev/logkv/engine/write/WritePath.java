@@ -96,7 +96,7 @@ public final class WritePath {
         this.clock = clock;
         this.measures = measures;
         this.puts = measures.puts();
-        active.mend = this::mend;
+        active.recoverFromOverflow = this::recoverFromOverflow;
     }
 
     /** Appends one operation, buffered. Does not allocate. */
@@ -286,12 +286,12 @@ public final class WritePath {
      * is complete in the log. The memtable is rebuilt, because it may contain only part of the
      * record. Runs under the write lock, on any thread.
      */
-    private void mend() {
+    private void recoverFromOverflow() {
         StackHeadroom.check(); // on overflow, the next writer recovers
         if (active.isBrokenOff) {
             active.isBrokenOff = false;
             try {
-                log.goOn();
+                log.rescanEnd();
             } catch (IOException e) {
                 throw new LogKVException.Io(
                         "cannot read the end of the log after an interrupted write: " + e, e);

@@ -19,7 +19,7 @@ class FlippedBitTest {
                 byte[] damaged = bytes.clone();
                 damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
 
-                assertThat(FlippedBit.mend(damaged, checksum)).isEqualTo(bit / Byte.SIZE);
+                assertThat(FlippedBit.correct(damaged, checksum)).isEqualTo(bit / Byte.SIZE);
                 assertThat(damaged).isEqualTo(bytes);
             }
         }
@@ -35,10 +35,10 @@ class FlippedBitTest {
             damaged[i] ^= 0x11;
             byte[] before = damaged.clone();
 
-            assertThat(FlippedBit.mend(damaged, checksum)).isEqualTo(-1);
+            assertThat(FlippedBit.correct(damaged, checksum)).isEqualTo(-1);
             assertThat(damaged).isEqualTo(before);
         }
-        assertThat(FlippedBit.mend(bytes.clone(), checksum)).isEqualTo(-1);
-        assertThat(FlippedBit.mend(new byte[0], 1)).isEqualTo(-1);
+        assertThat(FlippedBit.correct(bytes.clone(), checksum)).isEqualTo(-1);
+        assertThat(FlippedBit.correct(new byte[0], 1)).isEqualTo(-1);
     }
 }

@@ -155,8 +155,8 @@ class RangeDeletionsTest {
             apart.add(new RangeDeletion(wide(2 * i), wide(2 * i + 1), i + 1));
         }
         int log = Integer.SIZE - Integer.numberOfLeadingZeros(2 * count);
-        assertThat(new Covers(nested).size()).isLessThan(2 * log * count);
-        assertThat(new Covers(apart).size()).isEqualTo(count);
+        assertThat(new RangeDeletionIndex(nested).size()).isLessThan(2 * log * count);
+        assertThat(new RangeDeletionIndex(apart).size()).isEqualTo(count);
     }
 
     private static BucketKey wide(int key) {

@@ -119,7 +119,7 @@ public final class LogRecovery {
             }
             LogInspection inspection =
                     LogInspection.of(images, first.storeId(), LogAnchor.at(first), sink);
-            return new TornTailRepair(directory, images, inspection, first, sink).mend(obsolete);
+            return new TornTailRepair(directory, images, inspection, first, sink).repair(obsolete);
         } catch (Throwable failure) {
             for (SegmentImage image : images) {
                 Cleanup.after(failure, image::close);

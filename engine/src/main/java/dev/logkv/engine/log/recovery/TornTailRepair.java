@@ -70,7 +70,7 @@ final class TornTailRepair {
      *
      * @param obsolete the file names of segments before the anchor
      */
-    RecoveredLog mend(List<String> obsolete) throws IOException {
+    RecoveredLog repair(List<String> obsolete) throws IOException {
         LogInspection.Damage damage = inspection.damage();
         Event.TailCut cut = inspection.cut();
         List<LogInspection.Scanned> whole = inspection.segments();

@@ -266,7 +266,7 @@ public final class BatchReader implements AutoCloseable {
             stuckPosition = -1;
         } else if (stuckPosition != ahead.endPosition()) {
             stuckPosition = ahead.endPosition();
-        } else if (ahead.isConvicted()) {
+        } else if (ahead.isKnownDurable()) {
             if (ahead.next()) {
                 return true;
             }

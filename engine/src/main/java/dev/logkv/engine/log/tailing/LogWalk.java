@@ -387,7 +387,7 @@ final class LogWalk implements AutoCloseable {
     }
 
     /** Returns whether a record witnesses that the bytes at the current position were durable. */
-    boolean isConvicted() throws IOException {
+    boolean isKnownDurable() throws IOException {
         return opened.scanner().durablePositionAnywhere(endPosition()) > endPosition();
     }
 

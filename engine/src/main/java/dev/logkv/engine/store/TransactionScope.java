@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * transaction, and would be repeated on each retry. A direct read causes a warning, because it is
  * not checked for conflicts.
  */
-final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> {
+final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable CallbackKind> {
 
     /** The kind of user code that a thread runs. */
     enum CallbackKind {
@@ -79,7 +79,7 @@ final class Transacting extends ThreadLocal<Transacting.@Nullable CallbackKind> 
 
     private static String caller() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.filter(Transacting::isUserCode).findFirst())
+                .walk(frames -> frames.filter(TransactionScope::isUserCode).findFirst())
                 .map(Object::toString)
                 .orElse("an unknown place");
     }

@@ -16,12 +16,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deterministic {@link StoreHome}: a simulated file system, a single thread and virtual time.
+ * A deterministic {@link ModelEnvironment}: a simulated file system, a single thread and virtual
+ * time.
  *
  * <p>The wall clock is separate from the scheduler's clock. How long tasks wait depends on the
  * options, but which entries have expired must not.
  */
-public final class SimulatedHome implements StoreHome {
+public final class SimulatedEnvironment implements ModelEnvironment {
 
     private static final Path DIRECTORY = Path.of("/store");
     private static final int IMAGES_MAX = 16;
@@ -35,7 +36,7 @@ public final class SimulatedHome implements StoreHome {
     private SimulatedFileSystem fs;
     private SimulatedScheduler scheduler;
 
-    public SimulatedHome(long seed, Options options, TreeShape shape) {
+    public SimulatedEnvironment(long seed, Options options, TreeShape shape) {
         this.options = options;
         this.shape = shape;
         this.random = new SplittableRandom(seed);

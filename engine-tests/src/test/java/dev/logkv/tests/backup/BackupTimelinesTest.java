@@ -3,8 +3,8 @@ package dev.logkv.tests.backup;
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 import static dev.logkv.build.Utf8.bytes;
-import static dev.logkv.tests.backup.BackupHome.BACKUPS;
-import static dev.logkv.tests.backup.BackupHome.RESTORED;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
+import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,15 +37,15 @@ import org.junit.jupiter.api.Test;
  * Tests backups across timelines: stores that were repaired, replaced, or restored from a pruned
  * backup. Also covers pruning with corrupt metadata or a full disk.
  */
-class BackupLinesTest {
+class BackupTimelinesTest {
 
     private static final Path COPY = Path.of("/copy");
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-    private final BackupHome home = new BackupHome(fs);
+    private final BackupFixture home = new BackupFixture(fs);
     private int seed;
 
-    private void write(BackupHome store, int count) {
+    private void write(BackupFixture store, int count) {
         store.write(++seed, count);
     }
 
@@ -72,7 +72,7 @@ class BackupLinesTest {
         SimulatedStore restored = open(RESTORED);
         assertThat(StoreReader.read(restored.db(), home.history.keys())).isEqualTo(expected);
         restored.db().close();
-        BackupHome.delete(fs, RESTORED);
+        BackupFixture.delete(fs, RESTORED);
         home.backups().prune(1); // drops the first backup, the base for that point
         assertThatThrownBy(() -> home.backups().restore(RESTORED, wanted, ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -85,8 +85,8 @@ class BackupLinesTest {
                 fs,
                 path,
                 SmallTrees.OPTIONS,
-                BackupHome.SHAPE,
-                BackupHome.SEED,
+                BackupFixture.SHAPE,
+                BackupFixture.SEED,
                 home.clock,
                 Arena::allocate);
     }
@@ -104,7 +104,7 @@ class BackupLinesTest {
         }
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
         requireNonNull(files.get("000000000003.backup"))[100] ^= 1;
-        BackupHome.delete(fs, BACKUPS);
+        BackupFixture.delete(fs, BACKUPS);
         DamagedStore.write(fs, BACKUPS, files);
 
         assertThat(home.backups().prune(1).backups()).isOne();
@@ -132,7 +132,7 @@ class BackupLinesTest {
         damaged[100] ^= 1;
         replace(name, damaged);
         History history = home.history.upTo(home.history.pointOf(first));
-        BackupHome copy = new BackupHome(fs, COPY, history, home.clock, 9);
+        BackupFixture copy = new BackupFixture(fs, COPY, history, home.clock, 9);
         write(copy, 3);
         copy.create();
         copy.check(new RestorePoint.Newest());
@@ -146,7 +146,7 @@ class BackupLinesTest {
     private void replace(String name, byte[] content) throws IOException {
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
         files.put(name, content);
-        BackupHome.delete(fs, BACKUPS);
+        BackupFixture.delete(fs, BACKUPS);
         DamagedStore.write(fs, BACKUPS, files);
     }
 
@@ -213,8 +213,8 @@ class BackupLinesTest {
         write(home, 3);
         home.create();
         home.backups().prune(1);
-        BackupHome copy =
-                new BackupHome(
+        BackupFixture copy =
+                new BackupFixture(
                         fs, COPY, home.history.upTo(home.history.pointOf(first)), home.clock, 9);
         write(copy, 2);
         copy.adopt();
@@ -254,7 +254,7 @@ class BackupLinesTest {
     private boolean replaceByAnother() {
         home.driver.close();
         deleteFiles();
-        BackupHome other = new BackupHome(fs, home.path, new History(), home.clock, 9);
+        BackupFixture other = new BackupFixture(fs, home.path, new History(), home.clock, 9);
         write(other, 3);
         other.driver.close();
         return true;
@@ -300,7 +300,7 @@ class BackupLinesTest {
         put(copy, "after");
         long last = home.backups().create(COPY, ProgressListener.NONE).sequence();
         copy.db().close();
-        BackupHome.delete(fs, COPY);
+        BackupFixture.delete(fs, COPY);
         return last;
     }
 
@@ -337,7 +337,7 @@ class BackupLinesTest {
     void follow_aStoreThatIsRestoredInItsPlace_goesOnWithThatOne() throws IOException {
         putAll(home, "a", 10);
         long wanted = home.create().sequence();
-        List<BackupHome> stores = new ArrayList<>(List.of(home));
+        List<BackupFixture> stores = new ArrayList<>(List.of(home));
         int[] rounds = {0};
         home.backups()
                 .follow(
@@ -355,7 +355,7 @@ class BackupLinesTest {
                         },
                         ProgressListener.NONE);
         assertThat(home.backups().verify(ProgressListener.NONE).problems()).isEmpty();
-        BackupHome restored = stores.getLast();
+        BackupFixture restored = stores.getLast();
         assertThat(home.backups().list().backups())
                 .extracting(Backup.Entry::line)
                 .containsExactly(1, 1, 2);
@@ -369,7 +369,7 @@ class BackupLinesTest {
     @Test
     void follow_aStoreThatIsReplacedByItsCopy_hasThatKeepItsLog() throws IOException {
         write(home, 5);
-        List<BackupHome> stores = new ArrayList<>(List.of(home));
+        List<BackupFixture> stores = new ArrayList<>(List.of(home));
         int[] rounds = {0};
         home.backups()
                 .follow(
@@ -393,7 +393,7 @@ class BackupLinesTest {
         fs.assertNothingLeaked();
     }
 
-    private BackupHome replaceByCopy() {
+    private BackupFixture replaceByCopy() {
         home.driver.db().checkpoint(COPY);
         home.driver.close();
         deleteFiles();
@@ -403,21 +403,21 @@ class BackupLinesTest {
             throw new UncheckedIOException(e);
         }
         History history = home.history.upTo(home.history.acknowledged());
-        return new BackupHome(fs, home.path, history, home.clock, 9);
+        return new BackupFixture(fs, home.path, history, home.clock, 9);
     }
 
-    private static void putAll(BackupHome store, String value, int count) {
+    private static void putAll(BackupFixture store, String value, int count) {
         for (int i = 0; i < count; i++) {
             store.driver.perform(StoreAction.write(Change.put("k" + i % 10, value + i % 10), SYNC));
         }
     }
 
-    private BackupHome restoreInPlace(long sequence) {
+    private BackupFixture restoreInPlace(long sequence) {
         home.driver.close();
         deleteFiles();
         home.backups()
                 .restore(home.path, new RestorePoint.AtSequence(sequence), ProgressListener.NONE);
         History history = home.history.upTo(home.history.pointOf(sequence));
-        return new BackupHome(fs, home.path, history, home.clock, 9);
+        return new BackupFixture(fs, home.path, history, home.clock, 9);
     }
 }

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A {@link Ground} on a real file system. It cannot simulate a power loss, so every crash is a
- * process crash that preserves the page cache.
+ * A {@link StoreLocation} on a real file system. It cannot simulate a power loss, so every crash is
+ * a process crash that preserves the page cache.
  */
-public final class DiskGround implements Ground {
+public final class DiskLocation implements StoreLocation {
 
     private static final String STORE = "store";
 
@@ -30,7 +30,7 @@ public final class DiskGround implements Ground {
     /**
      * @param root the parent of the store's directory; deleted recursively on close
      */
-    public DiskGround(Path root) {
+    public DiskLocation(Path root) {
         this.root = root.toAbsolutePath();
     }
 
@@ -53,8 +53,8 @@ public final class DiskGround implements Ground {
     public void boundary(String label) {}
 
     @Override
-    public Ground afterCrash(boolean powerLoss) {
-        DiskGround left = new DiskGround(root.resolveSibling(root.getFileName() + "-crashed"));
+    public StoreLocation afterCrash(boolean powerLoss) {
+        DiskLocation left = new DiskLocation(root.resolveSibling(root.getFileName() + "-crashed"));
         copy(path(), left.path());
         return left;
     }

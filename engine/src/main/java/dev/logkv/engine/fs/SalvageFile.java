@@ -5,7 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /** A read-only file of a {@link SalvageDirectory}, whose unreadable pages read as zeros. */
-final class ReadableFile implements StoreFile {
+final class SalvageFile implements StoreFile {
 
     /** The unit in which unreadable data is replaced with zeros. */
     private static final int PAGE_BYTES = 4 << 10;
@@ -16,7 +16,7 @@ final class ReadableFile implements StoreFile {
     private final boolean isSearched;
     private final SalvageDirectory.Listener listener;
 
-    ReadableFile(StoreFile file, boolean isSearched, SalvageDirectory.Listener listener) {
+    SalvageFile(StoreFile file, boolean isSearched, SalvageDirectory.Listener listener) {
         this.file = file;
         this.isSearched = isSearched;
         this.listener = listener;

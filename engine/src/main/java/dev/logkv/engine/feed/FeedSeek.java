@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the log position at which a change feed starts, using the segment headers. Engine threads
  * only.
  */
-public final class FeedPlace {
+public final class FeedSeek {
 
-    private FeedPlace() {}
+    private FeedSeek() {}
 
     /**
      * Returns the start of the segment in which the log continues after a sequence number.

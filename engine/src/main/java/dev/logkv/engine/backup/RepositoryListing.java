@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param timelines the timelines of these backups
  * @param damaged the errors of the backups whose {@code .backup} file is corrupt, by number
  */
-record Contents(
+record RepositoryListing(
         List<String> names,
         List<StoredBackup> backups,
         List<Timeline> timelines,
@@ -29,8 +29,8 @@ record Contents(
      *
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one
      */
-    static Contents of(Directory directory) throws IOException {
-        Contents contents = null;
+    static RepositoryListing of(Directory directory) throws IOException {
+        RepositoryListing contents = null;
         List<String> names = directory.list();
         while (contents == null) {
             List<String> before = names;
@@ -47,7 +47,8 @@ record Contents(
         return names.stream().filter(name -> !RepositoryFiles.isUnfinished(name)).toList();
     }
 
-    private static Contents read(Directory directory, List<String> names) throws IOException {
+    private static RepositoryListing read(Directory directory, List<String> names)
+            throws IOException {
         List<StoredBackup> backups = new ArrayList<>();
         SortedMap<Long, LogKVException.Corruption> damaged = new TreeMap<>();
         for (String name : names) {
@@ -62,7 +63,7 @@ record Contents(
                 }
             }
         }
-        return new Contents(names, List.copyOf(backups), Timeline.all(backups), damaged);
+        return new RepositoryListing(names, List.copyOf(backups), Timeline.all(backups), damaged);
     }
 
     static byte[] content(StoreFile file) throws IOException {

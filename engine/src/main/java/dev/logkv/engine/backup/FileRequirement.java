@@ -14,11 +14,11 @@ import java.util.TreeSet;
  * @param backups the numbers of the backups that cannot be restored without the file. If empty, the
  *     file only serves points in time between backups
  */
-record Need(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
+record FileRequirement(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
 
     /** Returns the requirements of all backups, by file name. */
-    static SortedMap<String, Need> ofAll(List<StoredBackup> backups) {
-        SortedMap<String, Need> needs = new TreeMap<>();
+    static SortedMap<String, FileRequirement> ofAll(List<StoredBackup> backups) {
+        SortedMap<String, FileRequirement> needs = new TreeMap<>();
         for (StoredBackup backup : backups) {
             backup.allFiles().forEach(file -> add(file, needs).add(backup.number()));
         }
@@ -29,13 +29,15 @@ record Need(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
     }
 
     /** Returns the requirement for a single file reference. */
-    static Need of(StoredFile file) {
-        return new Need(new TreeMap<>(Map.of(file.bytes(), file.checksum())), new TreeSet<>());
+    static FileRequirement of(StoredFile file) {
+        return new FileRequirement(
+                new TreeMap<>(Map.of(file.bytes(), file.checksum())), new TreeSet<>());
     }
 
-    private static SortedSet<Long> add(StoredFile file, Map<String, Need> needs) {
-        Need need =
-                needs.computeIfAbsent(file.name(), _ -> new Need(new TreeMap<>(), new TreeSet<>()));
+    private static SortedSet<Long> add(StoredFile file, Map<String, FileRequirement> needs) {
+        FileRequirement need =
+                needs.computeIfAbsent(
+                        file.name(), _ -> new FileRequirement(new TreeMap<>(), new TreeSet<>()));
         need.checksums().put(file.bytes(), file.checksum());
         return need.backups();
     }

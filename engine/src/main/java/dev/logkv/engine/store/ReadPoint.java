@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  * versions visible at that number. A read-only store also pins the view, because compactions in the
  * writing process do not know about the registration.
  */
-record Beginning(
+record ReadPoint(
         Snapshots snapshots,
         Snapshots.Held held,
         ReadPath readPath,
         SkipHints hints,
         ReadPath.@Nullable PinnedView pinned) {
 
-    static Beginning ofSnapshot(StoreParts parts) {
+    static ReadPoint ofSnapshot(StoreParts parts) {
         return of(parts, Snapshots::take);
     }
 
-    static Beginning ofTransaction(StoreParts parts) {
+    static ReadPoint ofTransaction(StoreParts parts) {
         return of(parts, snapshots -> snapshots.take(parts.environment().clock()));
     }
 
-    private static Beginning of(StoreParts parts, Function<Snapshots, Snapshots.Held> taking) {
+    private static ReadPoint of(StoreParts parts, Function<Snapshots, Snapshots.Held> taking) {
         Snapshots snapshots = parts.snapshots();
         if (!parts.health().isForReading()) {
             return of(parts, taking, null);
@@ -36,13 +36,13 @@ record Beginning(
         }
     }
 
-    private static Beginning of(
+    private static ReadPoint of(
             StoreParts parts,
             Function<Snapshots, Snapshots.Held> taking,
             ReadPath.@Nullable PinnedView pinned) {
         SkipHints hints = parts.state().view().hints().fork(); // must precede the sequence number
         ReadPath path = (pinned == null ? parts.readPath() : pinned.path()).with(hints);
-        return new Beginning(
+        return new ReadPoint(
                 parts.snapshots(), taking.apply(parts.snapshots()), path, hints, pinned);
     }
 

@@ -3,8 +3,8 @@ package dev.logkv.testkit;
 import dev.logkv.engine.fs.FileSystem;
 import java.nio.file.Path;
 
-/** A {@link Ground} on a simulated file system. */
-public record SimulatedGround(SimulatedFileSystem fs) implements Ground {
+/** A {@link StoreLocation} on a simulated file system. */
+public record SimulatedLocation(SimulatedFileSystem fs) implements StoreLocation {
 
     @Override
     public FileSystem fileSystem() {
@@ -24,10 +24,10 @@ public record SimulatedGround(SimulatedFileSystem fs) implements Ground {
     }
 
     @Override
-    public Ground afterCrash(boolean powerLoss) {
+    public StoreLocation afterCrash(boolean powerLoss) {
         Boundary here = fs.boundary("crash");
         CrashImage image = powerLoss ? here.powerLoss() : here.processDeath();
-        return new SimulatedGround(image.open());
+        return new SimulatedLocation(image.open());
     }
 
     @Override

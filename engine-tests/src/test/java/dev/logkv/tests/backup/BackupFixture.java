@@ -11,13 +11,13 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.store.StoreAccess;
-import dev.logkv.testkit.Ground;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreDriver;
+import dev.logkv.testkit.StoreLocation;
 import dev.logkv.testkit.StoreReader;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.testkit.WorkloadScript;
@@ -31,7 +31,7 @@ import java.util.SplittableRandom;
  * Test fixture: a small store, a model of its write history, and a backup repository, on a
  * simulated file system. Backups can be taken while the store is open.
  */
-public final class BackupHome {
+public final class BackupFixture {
 
     public static final Path BACKUPS = Path.of("/backups");
 
@@ -50,7 +50,7 @@ public final class BackupHome {
     final VirtualClock clock;
     final StoreDriver driver;
 
-    BackupHome(SimulatedFileSystem fs) {
+    BackupFixture(SimulatedFileSystem fs) {
         this(fs, SimulatedStore.PATH, new History(), new VirtualClock(), SEED);
     }
 
@@ -59,14 +59,15 @@ public final class BackupHome {
      *
      * @param seed determines the id of a new store
      */
-    BackupHome(SimulatedFileSystem fs, Path path, History history, VirtualClock clock, long seed) {
+    BackupFixture(
+            SimulatedFileSystem fs, Path path, History history, VirtualClock clock, long seed) {
         this.fs = fs;
         this.path = path;
         this.history = history;
         this.clock = clock;
         this.driver =
                 new StoreDriver(
-                        new Elsewhere(new SimulatedGround(fs), path),
+                        new Elsewhere(new SimulatedLocation(fs), path),
                         history,
                         OPTIONS,
                         SHAPE,
@@ -77,32 +78,32 @@ public final class BackupHome {
         driver.open();
     }
 
-    /** A {@link Ground} whose store is in a different directory. */
-    private record Elsewhere(Ground ground, Path path) implements Ground {
+    /** A {@link StoreLocation} whose store is in a different directory. */
+    private record Elsewhere(StoreLocation location, Path path) implements StoreLocation {
 
         @Override
         public FileSystem fileSystem() {
-            return ground.fileSystem();
+            return location.fileSystem();
         }
 
         @Override
         public void boundary(String label) {
-            ground.boundary(label);
+            location.boundary(label);
         }
 
         @Override
-        public Ground afterCrash(boolean powerLoss) {
-            return new Elsewhere(ground.afterCrash(powerLoss), path);
+        public StoreLocation afterCrash(boolean powerLoss) {
+            return new Elsewhere(location.afterCrash(powerLoss), path);
         }
 
         @Override
         public void assertNothingLeaked() {
-            ground.assertNothingLeaked();
+            location.assertNothingLeaked();
         }
 
         @Override
         public void close() {
-            ground.close();
+            location.close();
         }
     }
 

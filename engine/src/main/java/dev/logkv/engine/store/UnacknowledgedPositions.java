@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledged. When full, it discards every second position. More batches may then be redelivered,
  * but none is skipped. Not thread-safe.
  */
-final class PassedPlaces {
+final class UnacknowledgedPositions {
 
     private static final int PLACES_MAX = 1 << 16;
 

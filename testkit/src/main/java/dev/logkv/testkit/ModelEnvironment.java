@@ -7,7 +7,7 @@ import dev.logkv.Options;
  * The environment of a store in a model test: its file system, scheduler and clock, simulated or
  * real.
  */
-public interface StoreHome extends AutoCloseable {
+public interface ModelEnvironment extends AutoCloseable {
 
     /** The options of the store. */
     Options options();

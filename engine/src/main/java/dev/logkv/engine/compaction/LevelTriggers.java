@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Compacting it into the next level instead would write all its data one more time. That takes time
  * from the bottom rounds, and while level 1 has runs, those of level 0 must pass through it too.
  */
-final class Fullness {
+final class LevelTriggers {
 
     /** Under write load, a level may have this many times the trigger count of runs. */
     private static final int USUAL = 2;
@@ -37,7 +37,7 @@ final class Fullness {
 
     private final TreeShape shape;
 
-    Fullness(TreeShape shape) {
+    LevelTriggers(TreeShape shape) {
         this.shape = shape;
     }
 
@@ -57,7 +57,7 @@ final class Fullness {
      */
     boolean isLarge(Tree tree) {
         List<Run> waiting = waiting(tree, 0);
-        return Payoff.bytesOf(waiting) >= shape.runsPerLevel() * shape.tableBytes()
+        return BottomLevelCost.bytesOf(waiting) >= shape.runsPerLevel() * shape.tableBytes()
                 && isPlenty(waiting, tree.bottom());
     }
 
@@ -75,10 +75,10 @@ final class Fullness {
      * round before it reaches its run limit.
      */
     private boolean isSoonEnough(List<Run> waiting, @Nullable Run bottom) {
-        long bytes = Payoff.bytesOf(waiting);
+        long bytes = BottomLevelCost.bytesOf(waiting);
         return bottom != null
                 && waiting.size() < usualRuns()
-                && Payoff.isEnoughUnderLoad(bytes / waiting.size() * usualRuns(), bottom);
+                && BottomLevelCost.isEnoughUnderLoad(bytes / waiting.size() * usualRuns(), bottom);
     }
 
     /**
@@ -86,7 +86,8 @@ final class Fullness {
      * would gain little.
      */
     private static boolean isPlenty(List<Run> waiting, @Nullable Run bottom) {
-        return Payoff.isEnoughUnderLoad((long) (Payoff.bytesOf(waiting) / PLENTY), bottom);
+        return BottomLevelCost.isEnoughUnderLoad(
+                (long) (BottomLevelCost.bytesOf(waiting) / PLENTY), bottom);
     }
 
     /** See {@link Picker#debt}. */

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashOracle;
 import dev.logkv.testkit.CrashWorkload;
-import dev.logkv.testkit.Ground;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedGround;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.StoreDriver;
+import dev.logkv.testkit.StoreLocation;
 import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
@@ -23,15 +23,15 @@ import java.util.List;
  * @param workload the workload that was run
  * @param lines the lines of its history, followed by an end line
  */
-record Rehearsal(CrashWorkload workload, List<String> lines) {
+record SimulatedRun(CrashWorkload workload, List<String> lines) {
 
-    static Rehearsal of(CrashWorkload workload) {
+    static SimulatedRun of(CrashWorkload workload) {
         VirtualClock clock = new VirtualClock();
         List<String> lines = new ArrayList<>();
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             StoreDriver driver =
                     new StoreDriver(
-                            new SimulatedGround(fs),
+                            new SimulatedLocation(fs),
                             new History(new HistoryLines(workload, clock, lines::add)),
                             workload.options(),
                             workload.shape(),
@@ -44,7 +44,7 @@ record Rehearsal(CrashWorkload workload, List<String> lines) {
             driver.close();
         }
         lines.add(HistoryLines.line(clock, WorkloadWriter.END));
-        return new Rehearsal(workload, List.copyOf(lines));
+        return new SimulatedRun(workload, List.copyOf(lines));
     }
 
     /**
@@ -53,7 +53,7 @@ record Rehearsal(CrashWorkload workload, List<String> lines) {
      * @param printed the writer's output, without {@link WorkloadWriter#BEGIN}
      * @param choice selects which additional checks run, since running all would take too long
      */
-    void judgeDeath(List<String> printed, Ground left, long choice) {
+    void judgeDeath(List<String> printed, StoreLocation left, long choice) {
         assertRehearsed(printed);
         // The clock may have advanced since the last line, at most to the time of the next one.
         String next = lines.get(Math.min(printed.size(), lines.size() - 1));
@@ -62,7 +62,7 @@ record Rehearsal(CrashWorkload workload, List<String> lines) {
     }
 
     /** Checks the files that survived a power loss. The writer must have finished or failed. */
-    void judgePowerLoss(List<String> printed, Ground left, long choice) {
+    void judgePowerLoss(List<String> printed, StoreLocation left, long choice) {
         History history = HistoryLines.read(workload, withoutEnd(printed));
         long nowMillis = HistoryLines.millis(printed.getLast());
         new CrashOracle(workload).check(left, false, choice, history, nowMillis);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Runs an unbounded stream of test cases on all processors until a stop condition holds. Each seed
  * yields a list of cases. A case runs on one thread and depends only on its seed.
  */
-public final class Endless<T> {
+public final class SeededCases<T> {
 
     private final LongFunction<List<T>> batches;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -26,13 +26,13 @@ public final class Endless<T> {
     private long seeds;
     private int started;
 
-    private Endless(LongFunction<List<T>> batches) {
+    private SeededCases(LongFunction<List<T>> batches) {
         this.batches = batches;
     }
 
     /** Creates a stream from a function that returns the cases of each seed, starting at seed 0. */
-    public static <T> Endless<T> of(LongFunction<List<T>> batches) {
-        return new Endless<>(batches);
+    public static <T> SeededCases<T> of(LongFunction<List<T>> batches) {
+        return new SeededCases<>(batches);
     }
 
     /**

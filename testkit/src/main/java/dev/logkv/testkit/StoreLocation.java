@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * The location of a store in a crash test, on a simulated or a real file system. Both run the same
  * workloads and oracle, so the simulation can be checked against the real thing.
  */
-public interface Ground extends AutoCloseable {
+public interface StoreLocation extends AutoCloseable {
 
     FileSystem fileSystem();
 
@@ -24,7 +24,7 @@ public interface Ground extends AutoCloseable {
      * @param powerLoss whether to keep only durable data, if this ground can simulate that;
      *     otherwise the result is that of a process crash
      */
-    Ground afterCrash(boolean powerLoss);
+    StoreLocation afterCrash(boolean powerLoss);
 
     /**
      * Fails if a file or a mapping is still open.

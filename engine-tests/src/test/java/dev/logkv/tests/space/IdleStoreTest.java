@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests an idle or nearly idle store. It must flush, compact and reclaim space by itself, shrink
  * its log and memtable, and then run no background tasks.
  */
-class StoreRestTest {
+class IdleStoreTest {
 
     private static final long SEED = 1;
     private static final long MINUTE_MILLIS = 60_000;

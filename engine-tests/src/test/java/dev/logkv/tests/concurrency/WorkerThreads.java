@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * fixed number of steps or a fixed time; the other threads run until all writers have finished. The
  * first failure stops every thread.
  */
-final class Crew {
+final class WorkerThreads {
 
     private final long seed;
     private final int operations;
@@ -32,7 +32,7 @@ final class Crew {
      *
      * @param operations the number of steps per writer, if {@code seconds} is 0
      */
-    Crew(long seed, int operations, long seconds) {
+    WorkerThreads(long seed, int operations, long seconds) {
         this.seed = seed;
         this.operations = operations;
         this.seconds = seconds;

@@ -8,9 +8,9 @@ import dev.logkv.engine.version.Version;
  * Estimates the garbage in a table from its properties: the fraction that a rewrite would drop if
  * there were no older data below it.
  */
-final class Waste {
+final class GarbageEstimate {
 
-    private Waste() {}
+    private GarbageEstimate() {}
 
     /**
      * Returns the fraction of a table that is cut off, dead or expired, from 0 to 1, whether or not

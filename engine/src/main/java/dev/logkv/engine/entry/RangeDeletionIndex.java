@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * most O(log n) nodes, and in one or two if few other bounds fall inside it. A list per interval
  * would need O(n^2) space for nested deletions.
  */
-final class Covers {
+final class RangeDeletionIndex {
 
     /**
      * The distinct bounds in ascending order. Interval {@code i} runs from bound {@code i} to the
@@ -33,7 +33,7 @@ final class Covers {
 
     private final long[] sequences;
 
-    Covers(List<RangeDeletion> deletions) {
+    RangeDeletionIndex(List<RangeDeletion> deletions) {
         bounds =
                 deletions.stream()
                         .filter(deletion -> !deletion.isEmpty())

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * one with the store's log. It holds the repository's lock until it is closed. Engine threads only;
  * not thread-safe.
  */
-final class Following implements AutoCloseable {
+final class BackupFollower implements AutoCloseable {
 
     /** The interval at which the log is copied while files are being compared, in milliseconds. */
     private static final long COPY_MILLIS = 1_000;
@@ -30,7 +30,7 @@ final class Following implements AutoCloseable {
     /** Warnings from new backups; the caller logs and clears them between rounds. */
     final List<String> warnings = new ArrayList<>();
 
-    private final Places places;
+    private final RepositoryPaths places;
     private final InstantSource clock;
     private final Path store;
     private final Directory repository;
@@ -53,8 +53,8 @@ final class Following implements AutoCloseable {
     /** Whether tailing the log has failed, so that the next backup cannot rely on it. */
     private boolean isTailLost;
 
-    private Following(
-            Places places,
+    private BackupFollower(
+            RepositoryPaths places,
             InstantSource clock,
             Path store,
             Directory repository,
@@ -71,12 +71,14 @@ final class Following implements AutoCloseable {
     }
 
     /** Locks the repository, and places a hold on the store's log. */
-    static Following begin(Places places, InstantSource clock, Path store, Duration every, int keep)
+    static BackupFollower begin(
+            RepositoryPaths places, InstantSource clock, Path store, Duration every, int keep)
             throws IOException {
         places.checkSource(store);
         Directory repository = places.openLocked();
         try {
-            Following following = new Following(places, clock, store, repository, every, keep);
+            BackupFollower following =
+                    new BackupFollower(places, clock, store, repository, every, keep);
             following.checkStore(clock.millis());
             following.hold.begin(Math.max(following.hold.bytes(), Hold.BYTES_MAX), clock.millis());
             return following;
@@ -152,7 +154,7 @@ final class Following implements AutoCloseable {
         duration = Duration.ofNanos(System.nanoTime() - began);
         Sweep.prune(repository, keep);
         // Reread it: pruning may have removed the parts that connected it to deleted backups.
-        StoredBackup made = Contents.of(repository).backups().getLast();
+        StoredBackup made = RepositoryListing.of(repository).backups().getLast();
         if (!isExtra) {
             dueMillis = now + every.toMillis();
         }
@@ -201,7 +203,7 @@ final class Following implements AutoCloseable {
 
     private void checkStore(long now) throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, now)) {
-            new Admission(places, store, state, Contents.of(repository)).decide();
+            new Admission(places, store, state, RepositoryListing.of(repository)).decide();
         }
     }
 

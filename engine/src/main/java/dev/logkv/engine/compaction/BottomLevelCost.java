@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * bottom level however small its input is, so it must have enough input, or reclaim enough space,
  * to be worthwhile.
  */
-final class Payoff {
+final class BottomLevelCost {
 
     /**
      * Under write load, the upper levels must have at least this fraction of the bottom level's
@@ -48,7 +48,7 @@ final class Payoff {
      */
     private static final int SCANNED_TABLES_MAX = 4;
 
-    private Payoff() {}
+    private BottomLevelCost() {}
 
     /** Returns whether a compaction into one run saves scans more time than it takes. */
     static boolean isEnoughForScans(
@@ -83,7 +83,7 @@ final class Payoff {
      * sources' separated values count too, because they may replace as many bytes below. So does
      * the data that their tombstones delete, although tombstones take almost no space.
      */
-    static boolean isEnoughAtRest(List<Run> sources, @Nullable Run bottom) {
+    static boolean isEnoughWhenIdle(List<Run> sources, @Nullable Run bottom) {
         if (bottom == null) {
             return true;
         }
@@ -97,7 +97,7 @@ final class Payoff {
      * Returns whether a round into the bottom level would write little and could discover many dead
      * values in the value log. Until such a round, those values count as live and take space.
      */
-    static boolean isToldWhatIsDead(List<Run> sources, @Nullable Run bottom) {
+    static boolean revealsDeadValues(List<Run> sources, @Nullable Run bottom) {
         if (bottom == null || sources.isEmpty()) {
             return false;
         }

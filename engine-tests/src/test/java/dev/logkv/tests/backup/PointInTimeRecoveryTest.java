@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Tests point-in-time recovery: restores random times and sequence numbers, and compares each
  * result with a model.
  */
-class BackupMomentsTest {
+class PointInTimeRecoveryTest {
 
     private static final long SEED = Long.getLong("logkv.backup.seed", 1);
     private static final int MOMENTS =
@@ -37,7 +37,7 @@ class BackupMomentsTest {
     /** The last sequence number at each time. */
     private final TreeMap<Long, Long> sequences = new TreeMap<>();
 
-    private void write(BackupHome home, int count) {
+    private void write(BackupFixture home, int count) {
         for (int i = 0; i < count; i++) {
             home.clock.advance(random.nextInt(3) * 500L);
             home.driver.perform(action());
@@ -51,7 +51,7 @@ class BackupMomentsTest {
      */
     @Test
     void restore_anyMomentOfAHistory_isWhatTheStoreHadThen() throws IOException {
-        BackupHome home = new BackupHome(SimulatedFileSystem.inMemory());
+        BackupFixture home = new BackupFixture(SimulatedFileSystem.inMemory());
         sequences.put(home.clock.millis(), 0L);
         home.backups().keepLog(SimulatedStore.PATH, 1 << 30);
         home.create();
@@ -91,7 +91,7 @@ class BackupMomentsTest {
         home.close();
     }
 
-    private static long lastWhole(BackupHome home, long sequence) {
+    private static long lastWhole(BackupFixture home, long sequence) {
         long last = sequence;
         while (home.history.pointOf(last) < 0) {
             last--;

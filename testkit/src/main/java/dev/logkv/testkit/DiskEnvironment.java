@@ -13,17 +13,17 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link StoreHome} with a real disk and real threads, so flushes and compactions run at
+ * A {@link ModelEnvironment} with a real disk and real threads, so flushes and compactions run at
  * arbitrary times. Only the wall clock is simulated. A crash is replaced by a clean close.
  */
-public final class DiskHome implements StoreHome {
+public final class DiskEnvironment implements ModelEnvironment {
 
     private final Path directory;
     private final Options options;
     private final TreeShape shape;
     private final VirtualClock clock = new VirtualClock();
 
-    public DiskHome(Path directory, Options options, TreeShape shape) {
+    public DiskEnvironment(Path directory, Options options, TreeShape shape) {
         this.directory = directory;
         this.options = options;
         this.shape = shape;

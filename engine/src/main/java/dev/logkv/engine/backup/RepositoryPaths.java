@@ -18,7 +18,7 @@ import java.util.List;
  * @param path the repository's directory
  * @param isAdopting whether a store that is backed up replaces all stores backed up there before
  */
-record Places(FileSystem fileSystem, Path path, boolean isAdopting) {
+record RepositoryPaths(FileSystem fileSystem, Path path, boolean isAdopting) {
 
     /** Checks that a store exists, and that neither it nor the repository contains the other. */
     void checkSource(Path store) throws IOException {

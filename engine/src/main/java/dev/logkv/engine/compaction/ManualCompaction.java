@@ -20,19 +20,19 @@ import java.util.stream.Collectors;
  * @param newestTable highest table number in the backlog
  * @param segments ids of the value segments in the backlog
  */
-public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
+public record ManualCompaction(Set<Long> runs, long newestTable, Set<Long> segments) {
 
     /** The empty backlog, used when no manual compaction is pending. */
-    public static final Backlog NONE = new Backlog(Set.of(), 0, Set.of());
+    public static final ManualCompaction NONE = new ManualCompaction(Set.of(), 0, Set.of());
 
-    public Backlog {
+    public ManualCompaction {
         runs = Set.copyOf(runs);
         segments = Set.copyOf(segments);
     }
 
     /** Returns a backlog that covers the entire version. */
-    public static Backlog of(Version version) {
-        return new Backlog(
+    public static ManualCompaction of(Version version) {
+        return new ManualCompaction(
                 new Tree(version)
                         .upper().stream().map(Run::id).collect(Collectors.toUnmodifiableSet()),
                 version.runs().stream()
@@ -50,7 +50,7 @@ public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
      * compacted into it. So do the tables that such a step wrote: a trivial move may later take
      * them to the bottom level with obsolete tombstones still in them.
      */
-    public Backlog after(Plan plan, Outcome outcome) {
+    public ManualCompaction after(Plan plan, Outcome outcome) {
         return switch (plan) {
             case Plan.Merge(List<Long> sources, Target target, _, _) ->
                     after(sources, target, outcome);
@@ -59,7 +59,7 @@ public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
         };
     }
 
-    private Backlog after(List<Long> sources, Target target, Outcome outcome) {
+    private ManualCompaction after(List<Long> sources, Target target, Outcome outcome) {
         if (target.level() == Version.BOTTOM || Collections.disjoint(runs, sources)) {
             return this;
         }
@@ -74,6 +74,6 @@ public record Backlog(Set<Long> runs, long newestTable, Set<Long> segments) {
         }
         long newest =
                 outcome.tables().stream().mapToLong(TableMeta::number).max().orElse(newestTable);
-        return new Backlog(more, Math.max(newestTable, newest), segments);
+        return new ManualCompaction(more, Math.max(newestTable, newest), segments);
     }
 }
