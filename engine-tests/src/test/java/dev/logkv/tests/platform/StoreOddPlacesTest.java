@@ -53,8 +53,11 @@ class StoreOddPlacesTest {
         assumeTrue(
                 runs(place, "test", "-e", classPath.split(File.pathSeparator)[0]),
                 "may mount, and sees the classes there");
+        // Without /dev/urandom, the JDK would spend seconds on seeding SecureRandom.
+        Path seed = Path.of(System.getProperty("java.home"), "lib", "modules");
+        List<String> options = List.of("-Djava.security.egd=" + seed.toUri());
         try (ChildJvm child =
-                ChildJvm.start(place, classPath, LockHolder.class, List.of(), store.toString())) {
+                ChildJvm.start(place, classPath, LockHolder.class, options, store.toString())) {
             assertThat(child.line()).isEqualTo(LockHolder.OPEN);
             child.endInput();
             assertThat(child.exitCode()).isZero();
