@@ -90,7 +90,7 @@ class RepairOnMountsTest {
         assertThat(result.exitCode()).isEqualTo(4);
         assertThat(result.err())
                 .contains(volume.toString())
-                .contains("No space left on device; free some space")
+                .contains("No space left on device; free some disk space")
                 .doesNotContain("Exception");
     }
 

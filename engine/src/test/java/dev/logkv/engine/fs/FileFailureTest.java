@@ -53,7 +53,7 @@ class FileFailureTest {
                         new IOException("No space left on device"),
                         new FileSystemException("/data/LOCK", null, "No space left on device"))) {
             assertThat(explained(failure))
-                    .hasMessage("/data/LOCK: No space left on device; free some space")
+                    .hasMessage("/data/LOCK: No space left on device; free some disk space")
                     .matches(FullDevice::isReasonOf)
                     .hasCause(failure);
         }
