@@ -26,9 +26,8 @@
         <!-- The concurrency tests must also meet optimized code, so hot methods still reach the
              optimizing compiler, at ten times its usual thresholds. -->
         <test.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit>
-        <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module.
-             Lincheck attaches an agent, of which the JVM would warn. -->
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.jvm.args>
+        <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module. -->
+        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 
     <dependencies>

@@ -1,13 +1,18 @@
 package dev.logkv.tests.concurrency;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
 import dev.logkv.tests.support.TreeStore;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,8 +21,6 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,42 +38,61 @@ import org.junit.jupiter.api.io.TempDir;
 @Param(name = "value", gen = IntGen.class, conf = "1:9")
 public class StoreLincheckTest {
 
-    private static final int PROGRAMS = Integer.getInteger("logkv.lincheck.programs", 2);
+    private static final int PROGRAMS = Integer.getInteger("logkv.lincheck.programs", 3);
     private static final int RUNS_OF_EACH = Effort.of(20, 40);
     private static final int THREADS = 3;
     private static final int OPERATIONS_OF_EACH = 4;
+    private static final String LINEARIZABLE = "linearizable";
 
     private static final AtomicInteger INSTANCES = new AtomicInteger();
-
-    @TempDir private static Path directory;
 
     private static @Nullable LogKV shared;
 
     private final int instance = INSTANCES.incrementAndGet();
 
-    @BeforeAll
-    static void open() {
-        shared = TreeStore.open(directory);
-    }
-
-    @AfterAll
-    static void close() {
-        store().close();
-    }
-
     private static LogKV store() {
         return Objects.requireNonNull(shared);
     }
 
+    /**
+     * Lincheck needs a JVM of its own. Its agent caches bytecode by class name, so it would copy a
+     * seeded bug from another test's class loader into the real engine.
+     */
     @Test
-    void programs_onThreeThreads_areLinearizable() {
-        new StressOptions()
-                .iterations(PROGRAMS)
-                .invocationsPerIteration(RUNS_OF_EACH)
-                .threads(THREADS)
-                .actorsPerThread(OPERATIONS_OF_EACH)
-                .sequentialSpecification(Sorted.class)
-                .check(StoreLincheckTest.class);
+    void programs_onThreeThreads_areLinearizable(@TempDir Path directory) throws IOException {
+        List<String> options =
+                List.of(
+                        "-XX:+EnableDynamicAgentLoading",
+                        "-Xshare:off",
+                        "-XX:TieredStopAtLevel=" + Effort.of(1, 4));
+        try (ChildJvm child =
+                ChildJvm.start(
+                        StoreLincheckTest.class,
+                        options,
+                        directory.toString(),
+                        String.valueOf(PROGRAMS),
+                        String.valueOf(RUNS_OF_EACH))) {
+            List<String> report = child.lines();
+
+            assertThat(report).as(String.join("\n", report)).containsExactly(LINEARIZABLE);
+        }
+    }
+
+    /** Takes the store's directory, the number of programs, and the runs of each. */
+    public static void main(String[] arguments) {
+        try (LogKV store = TreeStore.open(Path.of(arguments[0]))) {
+            shared = store;
+            new StressOptions()
+                    .iterations(Integer.parseInt(arguments[1]))
+                    .invocationsPerIteration(Integer.parseInt(arguments[2]))
+                    .threads(THREADS)
+                    .actorsPerThread(OPERATIONS_OF_EACH)
+                    .sequentialSpecification(Sorted.class)
+                    .check(StoreLincheckTest.class);
+            System.out.println(LINEARIZABLE);
+        } catch (AssertionError failure) {
+            failure.printStackTrace(System.out);
+        }
     }
 
     @Operation
