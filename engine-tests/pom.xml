@@ -135,6 +135,7 @@
                             <jvmArgs>
                                 <value>--enable-native-access=ALL-UNNAMED</value>
                                 <value>-ea</value>
+                                <value>-Dlogkv.effort=full</value>
                                 <value>-Xmx1g</value>
                                 <value>-Dlogkv.root=${maven.multiModuleProjectDirectory}</value>
                             </jvmArgs>

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  * atomically, as if no other thread used the store at the same time.
  *
  * <p>A transaction reads an MVCC snapshot from its start, overlaid with its own writes. It takes no
- * locks and blocks no other thread. The commit validates its reads, and throws {@link
- * LogKVException.Conflict} if another write has changed them. Validation covers every key that was
- * read, including absent keys, and the ranges that its cursors have traversed, including the gaps
- * between keys. It is also a conflict if a value expires after it was read; in that case, even the
- * next read throws. A write-only transaction never conflicts.
+ * locks and blocks no other thread, unless {@link LogKV#transact} gives it priority after repeated
+ * conflicts. The commit validates its reads, and throws {@link LogKVException.Conflict} if another
+ * write has changed them. Validation covers every key that was read, including absent keys, and the
+ * ranges that its cursors have traversed, including the gaps between keys. It is also a conflict if
+ * a value expires after it was read; in that case, even the next read throws. A write-only
+ * transaction never conflicts.
  *
  * <p>{@link LogKV#transact} begins and commits a transaction, and retries it after a conflict. With
  * {@link LogKV#begin}, the caller does both, and must close the transaction. Until then, the disk

@@ -9,6 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.TreeStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QueueThreadsTest {
 
     private static final long SEED = Long.getLong("logkv.queues.seed", 1);
-    private static final int STEPS = Integer.getInteger("logkv.queues.steps", 100);
+    private static final int STEPS = Integer.getInteger("logkv.queues.steps", Effort.of(100, 200));
     private static final int QUEUES = 3;
     private static final int TAKEN_QUEUE = QUEUES;
     private static final int SLOTS = 400;

@@ -8,6 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoreKillTest {
 
-    private static final int KILLS = Integer.getInteger("logkv.kill.count", 6);
+    private static final int KILLS = Integer.getInteger("logkv.kill.count", Effort.of(6, 15));
     private static final long SEED = Long.getLong("logkv.kill.seed", 1);
 
     /** A new store is started after this many kills, to keep recovery short. */

@@ -42,13 +42,14 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreModelTest {
 
     private static final long SEED = Long.getLong("logkv.model.seed", 20_260_101L);
-    private static final int OPERATIONS = Integer.getInteger("logkv.model.operations", 6_000);
+    private static final int OPERATIONS =
+            Integer.getInteger("logkv.model.operations", Effort.of(6_000, 20_000));
 
     /** Long enough for hundreds of small segments, short enough that a store stays small. */
     private static final int STREAM = Effort.of(1_200, 3_000);
 
     private static final int DELETE_HEAVY_STREAMS =
-            Integer.getInteger("logkv.model.deleteHeavy", 1);
+            Integer.getInteger("logkv.model.deleteHeavy", Effort.of(1, 2));
 
     private static final int DISK_OPERATIONS = Effort.of(600, 4_000);
 

@@ -260,8 +260,8 @@ public final class Manifest implements AutoCloseable {
      */
     public synchronized void rollBegun() throws IOException {
         checkOpen();
-        directory.sync(); // otherwise a crash could keep the manifest but lose the first segment's
-        // name
+        // Otherwise a crash could keep the manifest but lose the first segment's name.
+        directory.sync();
         Version begun = version.withBegunLog();
         begin(begun);
         version = begun;

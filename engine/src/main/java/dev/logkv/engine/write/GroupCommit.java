@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * being fsynced, the next one accumulates. Between groups, the task fsyncs buffered writes at the
  * configured interval. Requests may come from any thread.
  *
- * <p>While the store is open, this task issues the log's write and fsync calls, with two
- * exceptions: a flush may fsync a segment whose values stay in place, and an uncontended synced
- * writer writes on its own thread. Callers never use a file channel, so an interrupt cannot close
- * one.
+ * <p>While the store is open, this task issues the log's write and fsync calls, with three
+ * exceptions: a flush may fsync a segment that values or a hold keep alive, the {@link Reclaimer}
+ * fsyncs one for a hold created after the flush, and an uncontended synced writer writes on its own
+ * thread. Callers never use a file channel, so an interrupt cannot close one.
  */
 public final class GroupCommit implements Task {
 

@@ -147,7 +147,7 @@ final class SegmentMaker {
                     String.format(
                             Locale.ROOT,
                             "%,d bytes are free on the disk, but %,d are needed to write a"
-                                    + " deletion and reclaim its space: free some disk space on the disk",
+                                    + " deletion and reclaim its space: free some disk space",
                             factory.freeBytes(),
                             capacity + left),
                     e.getCause());
