@@ -49,12 +49,8 @@ final class Report {
                         + " fill, so the store is smaller. The metric \"filled\" gives the fraction"
                         + " of entries that it holds.");
         page.section("LogKV's throughput divided by each engine's");
+        page.paragraph("\"n/c\": not comparable, because a fill was incomplete.");
         page.table(perEngine(this::ratioCell));
-        page.section("Targets");
-        page.paragraph("Each cell reads \"result of target\". Bold results miss the target.");
-        Targets targets = new Targets(results);
-        page.table(targets.ratios());
-        page.table(targets.limits(logkvJarBytes()));
         page.section("Latency, microseconds: p50 / p99 / p99.9 / max");
         page.paragraph("Full scans are timed per 64 entries.");
         page.table(perEngine(this::latencyCell));
@@ -150,11 +146,24 @@ final class Report {
     }
 
     private String ratioCell(EngineKind kind, String workload) {
+        return ratio(results, kind.name(), workload, mark(kind, workload));
+    }
+
+    /**
+     * Formats LogKV's rate divided by an engine's, followed by {@code mark}. Returns "-" if either
+     * rate is missing, and "n/c" if either fill was incomplete.
+     */
+    static String ratio(Results results, String engine, String workload, String mark) {
         OptionalDouble own = results.rate(LOGKV, workload);
-        OptionalDouble peer = results.rate(kind.name(), workload);
-        return own.isEmpty() || peer.isEmpty()
-                ? "-"
-                : number(own.getAsDouble() / peer.getAsDouble()) + mark(kind, workload);
+        OptionalDouble peer = results.rate(engine, workload);
+        if (own.isEmpty() || peer.isEmpty()) {
+            return "-";
+        }
+        if (results.isOnSmallerStore(LOGKV, workload)
+                || results.isOnSmallerStore(engine, workload)) {
+            return "n/c";
+        }
+        return number(own.getAsDouble() / peer.getAsDouble()) + mark;
     }
 
     private String latencyCell(EngineKind kind, String workload) {
@@ -216,13 +225,6 @@ final class Report {
         }
         page.table(settings);
         page.paragraph("Maximum heap of each JVM: %s.".formatted(request.heap()));
-    }
-
-    private long logkvJarBytes() {
-        return request.engines().stream()
-                .filter(kind -> kind.name().equals(LOGKV))
-                .mapToLong(jars::ownBytes)
-                .sum();
     }
 
     private void writeJson(Path output, Map<String, String> machine) throws IOException {

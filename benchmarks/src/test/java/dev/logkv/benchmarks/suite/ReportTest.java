@@ -13,6 +13,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
+/** Tests the medians, ratios, tables, charts and JSON of a benchmark report. */
 class ReportTest {
 
     private final Results results = new Results();
@@ -28,25 +29,24 @@ class ReportTest {
     }
 
     @Test
-    void targets_missed_areBold_metOnesAreNot_absentOnesAreDashes() {
+    void ratio_completeFills_isTheQuotient_absentEngineIsADash() {
         add("logkv", "fillrandom", 600);
         add("rocksdb", "fillrandom", 100);
-        add("lmdb", "fillrandom", 100);
-        add("mvstore", "fillrandom", 50);
-        add("xodus", "fillrandom", 200);
 
-        assertThat(new Targets(results).ratios().get(1))
-                .containsExactly(
-                        "fillrandom", "**6.00** of 10.0", "6.00 of 6.0", "**3.00** of 8.0", "-");
+        assertThat(Report.ratio(results, "rocksdb", "fillrandom", " *")).isEqualTo("6.00 *");
+        assertThat(Report.ratio(results, "lmdb", "fillrandom", "")).isEqualTo("-");
     }
 
     @Test
-    void targets_peerWithASmallerStore_areMarked() {
+    void ratio_eitherFillIncomplete_isNotComparable() {
+        Map<String, Double> half = Map.of(Measured.FILLED, 0.5);
         add("logkv", "overwrite", 600);
-        results.add(
-                "rocksdb", measured("overwrite", 50).with(Map.of(Measured.FILLED, 0.5), List.of()));
+        results.add("rocksdb", measured("overwrite", 50).with(half, List.of()));
+        results.add("logkv", measured("readrandom", 600).with(half, List.of()));
+        add("rocksdb", "readrandom", 50);
 
-        assertThat(new Targets(results).ratios().get(1).get(1)).isEqualTo("12.00 of 12.0 \\*\\*");
+        assertThat(Report.ratio(results, "rocksdb", "overwrite", " *")).isEqualTo("n/c");
+        assertThat(Report.ratio(results, "rocksdb", "readrandom", "")).isEqualTo("n/c");
     }
 
     @Test
