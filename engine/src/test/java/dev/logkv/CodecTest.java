@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the value codecs, including records that gain components. */
 class CodecTest {
 
     private record Person(String name, int age, List<String> emails) {}

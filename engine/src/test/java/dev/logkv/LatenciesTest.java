@@ -10,6 +10,7 @@ import dev.logkv.Latencies.Stalls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the percentiles, differences and text form of {@link Latencies}. */
 class LatenciesTest {
 
     private static final Latency NONE = new Latency(0, 0, 0, List.of());

@@ -7,6 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests the defaults and validation of the options {@code freeSpaceFloor} and {@code resources}.
+ */
 class OptionsTest {
 
     private static final long MIB = 1 << 20;

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the bounds of key ranges, including prefixes and open ends. */
 class RangeTest {
 
     private static final byte[] NONE = {};

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding of composite keys and their prefixes. */
 class TupleCodecTest {
 
     private record Visit(String user, Instant at) {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the warnings about misspelled or invalid {@code LOGKV_} environment variables. */
 class EnvironmentCheckTest {
 
     @Test

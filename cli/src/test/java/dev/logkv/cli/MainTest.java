@@ -24,6 +24,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
+/** Tests the behavior that all commands share: help, usage errors and exit codes. */
 @Tag("text")
 class MainTest {
 

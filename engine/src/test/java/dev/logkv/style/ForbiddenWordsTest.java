@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that no source uses JDK internals, sleeps in a test or marks unfinished work. */
 class ForbiddenWordsTest {
 
     @Test

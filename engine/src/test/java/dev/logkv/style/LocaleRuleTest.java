@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that no source depends on the machine's default locale. */
 class LocaleRuleTest {
 
     @Test

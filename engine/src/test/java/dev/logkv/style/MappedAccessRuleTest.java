@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests that the engine avoids calls on mapped memory that can crash the JVM on a fault. */
 class MappedAccessRuleTest {
 
     @Test

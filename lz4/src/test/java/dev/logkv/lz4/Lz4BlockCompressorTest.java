@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+/** Tests LZ4 compression of blocks: service lookup, round trips and malformed input. */
 class Lz4BlockCompressorTest {
 
     private static final byte[] TEXT =

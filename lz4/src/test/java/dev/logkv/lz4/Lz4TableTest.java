@@ -29,6 +29,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests that an LZ4 table is smaller, reads the same and reports corrupt blocks. */
 class Lz4TableTest {
 
     private static final UUID STORE_ID = new UUID(1, 2);

@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The expected contents of a golden store. */
+/** The expected contents of a golden store, which is a store archived from an earlier release. */
 final class GoldenModel {
 
     /**

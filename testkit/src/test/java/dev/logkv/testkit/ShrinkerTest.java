@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the reduction of a failing input to the items that cause the failure. */
 class ShrinkerTest {
 
     private static final List<Integer> HUNDRED = IntStream.range(0, 100).boxed().toList();

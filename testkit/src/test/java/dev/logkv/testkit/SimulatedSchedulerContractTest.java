@@ -2,6 +2,7 @@ package dev.logkv.testkit;
 
 import dev.logkv.engine.task.Scheduler;
 
+/** Tests the simulated scheduler against the contract of all schedulers. */
 final class SimulatedSchedulerContractTest extends SchedulerContract {
 
     @Override

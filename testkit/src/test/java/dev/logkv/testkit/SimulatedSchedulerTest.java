@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
+/** Tests the seeded task order, virtual time and deadlock detection of the simulated scheduler. */
 final class SimulatedSchedulerTest {
 
     private final VirtualClock clock = new VirtualClock(0);

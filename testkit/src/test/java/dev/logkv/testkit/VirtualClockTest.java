@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the virtual clock moves only when it is set or advanced. */
 final class VirtualClockTest {
 
     @Test

@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** The hardware baseline; see {@link LimitEngine}. */
+/**
+ * The benchmark engine for the hardware baseline: an array in a memory-mapped file ({@link
+ * LimitEngine}).
+ */
 final class LimitKind extends EngineKind {
 
     LimitKind() {

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 
-/** LogKV with default options, except that {@link #open} turns the background sync off. */
+/**
+ * The benchmark engine for LogKV with default options, except that {@link #open} turns the
+ * background sync off.
+ */
 final class LogKVKind extends EngineKind {
 
     private final Duration watch;

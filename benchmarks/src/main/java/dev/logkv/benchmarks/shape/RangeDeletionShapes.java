@@ -9,7 +9,7 @@ import static dev.logkv.benchmarks.shape.Entries.scatter;
 
 import java.util.function.IntConsumer;
 
-/** Shapes with a range deletion in every step. */
+/** The benchmarked access patterns ({@link Shape}) that delete a key range in every step. */
 final class RangeDeletionShapes {
 
     /** For how many steps a prefix or an entry of the window is kept. */

@@ -6,7 +6,7 @@ import static dev.logkv.benchmarks.engine.Capability.SNAPSHOT;
 
 import java.util.List;
 
-/** All shapes, in the order of the report. */
+/** The registry of all benchmarked access patterns ({@link Shape}), in report order. */
 public final class Shapes {
 
     private static final List<Shape> ALL =

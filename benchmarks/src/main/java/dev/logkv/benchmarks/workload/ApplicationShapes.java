@@ -18,8 +18,10 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 
 /**
- * Measures the calling thread's CPU time per step of each {@link Shape}, in a small and a large
- * run. Every run has a new store.
+ * Measures whether application access patterns slow down as a store is used. A {@link Shape} is one
+ * such pattern, like a queue or a leaderboard, and a step is the group of operations that it
+ * repeats. The result is the calling thread's CPU time per step, in a small and a large run, each
+ * on a new store.
  */
 public final class ApplicationShapes extends Family {
 

@@ -3,7 +3,7 @@ package dev.logkv.benchmarks.workload;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The registry of workload families, in report order. */
+/** The registry of workload families (groups of workloads that share a store), in report order. */
 public final class Families {
 
     /** The families that {@code --workloads all} selects. */

@@ -2,7 +2,7 @@ package dev.logkv.benchmarks.workload;
 
 import java.util.List;
 
-/** Fills a store in key order. */
+/** The benchmark workload that fills a store in key order. */
 final class SequentialFill extends Family {
 
     SequentialFill() {

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Operations on directory trees. */
+/** File system operations on a directory and everything below it. */
 public final class Trees {
 
     private Trees() {}

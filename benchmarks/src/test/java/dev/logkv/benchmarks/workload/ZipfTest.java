@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests that the Zipf generator draws ranks with the expected frequencies. */
 class ZipfTest {
 
     private static final int RANKS = 1_000;

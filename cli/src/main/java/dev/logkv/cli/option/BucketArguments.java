@@ -6,7 +6,7 @@ import dev.logkv.cli.command.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option {@code --bucket}. */
+/** The {@code --bucket} option, with which a command selects the bucket to use. */
 public final class BucketArguments {
 
     /** The label of a parameter that names a bucket. The shell uses it for completion. */

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that the {@code delete} command that {@code stats} prints clears a corrupt table. */
 class CorruptTableTest {
 
     @TempDir Path store;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code dump} command on segments, tables, manifests and invalid files. */
 @Tag("text")
 class DumpTest {
 

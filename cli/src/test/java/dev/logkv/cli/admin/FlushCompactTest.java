@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code flush} and {@code compact} commands. */
 class FlushCompactTest {
 
     @TempDir Path store;

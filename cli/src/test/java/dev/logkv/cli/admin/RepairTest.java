@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code repair} command, with a target directory and in place. */
 class RepairTest {
 
     @TempDir Path temp;

@@ -19,6 +19,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
+/** Tests the text and JSON output of the {@code stats} command. */
 @Tag("text")
 class StatsTest {
 

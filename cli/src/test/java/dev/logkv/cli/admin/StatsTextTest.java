@@ -12,6 +12,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@code stats} describes an idle store, background work and write stalls. */
 @Tag("text")
 class StatsTextTest {
 

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the drawing of the LSM tree that {@code stats} prints. */
 @Tag("text")
 class TreeDrawingTest {
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the output and exit codes of the {@code verify} command. */
 class VerifyTest {
 
     @TempDir Path temp;

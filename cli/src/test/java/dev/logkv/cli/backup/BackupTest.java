@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code backup}, {@code backups} and {@code restore} commands. */
 class BackupTest {
 
     @TempDir Path temp;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code checkpoint} command and the targets that it refuses. */
 class CheckpointTest {
 
     @TempDir Path temp;

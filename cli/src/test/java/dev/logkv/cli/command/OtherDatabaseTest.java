@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests that commands recognize another database's directory and leave it unchanged. */
 class OtherDatabaseTest {
 
     @TempDir Path directory;

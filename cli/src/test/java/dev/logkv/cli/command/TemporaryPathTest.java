@@ -10,6 +10,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that a temporary file is deleted when the process is terminated. */
 @DisabledOnOs(OS.WINDOWS) // which ends a process without asking it
 class TemporaryPathTest {
 

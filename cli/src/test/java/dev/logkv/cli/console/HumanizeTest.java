@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the human-readable formats of sizes, durations and rates. */
 @Tag("text")
 class HumanizeTest {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests that only warnings and errors are logged to standard error, one line each. */
 @Tag("text")
 class OneLineLoggersTest {
 

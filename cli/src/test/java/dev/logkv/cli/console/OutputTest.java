@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the buffering of standard output and the reporting of write failures. */
 class OutputTest {
 
     @Test

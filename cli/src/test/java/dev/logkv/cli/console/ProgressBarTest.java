@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the contents and the refresh rate of the progress bar. */
 @Tag("text")
 class ProgressBarTest {
 

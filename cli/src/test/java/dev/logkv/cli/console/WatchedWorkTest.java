@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a caller polls background work, and how it sees failures and interrupts. */
 class WatchedWorkTest {
 
     private final Streams streams =

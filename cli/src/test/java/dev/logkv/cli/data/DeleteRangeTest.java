@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code delete} command with a prefix, bounds or {@code --all}. */
 class DeleteRangeTest {
 
     @TempDir Path store;

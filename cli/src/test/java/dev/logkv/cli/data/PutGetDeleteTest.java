@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code put}, {@code get} and {@code delete} commands on single keys. */
 @Tag("text")
 class PutGetDeleteTest {
 

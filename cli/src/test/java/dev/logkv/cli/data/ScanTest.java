@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the bounds, order and output format of the {@code scan} command. */
 @Tag("text")
 class ScanTest {
 

@@ -14,6 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests that the demo's transfers preserve the total balance, and that a partial one is detected.
+ */
 class AccountsTest {
 
     @TempDir Path directory;

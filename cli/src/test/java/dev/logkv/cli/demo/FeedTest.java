@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the demo's sources of trades: simulated, and replayed from a file. */
 @Tag("text")
 class FeedTest {
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the latency percentiles that the demo reports. */
 class LatenciesTest {
 
     @Test

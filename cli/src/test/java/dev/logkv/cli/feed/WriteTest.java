@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code write} command, which applies atomic batches from JSON lines. */
 @Tag("text")
 class WriteTest {
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.TypeConversionException;
 
+/** Tests the parsing of durations in command-line options. */
 @Tag("text")
 class DurationConverterTest {
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.TypeConversionException;
 
+/** Tests the parsing of points in time in command-line options. */
 class TimeConverterTest {
 
     private final TimeConverter converter =

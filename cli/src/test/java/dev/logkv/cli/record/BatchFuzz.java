@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Fuzzes the batch reader: each line must be parsed or rejected. */
+/**
+ * Fuzzes the parser of the JSON lines that {@code logkv write} and {@code logkv apply} read. For
+ * any input, it must return operations or report a malformed line.
+ */
 public final class BatchFuzz {
 
     public static final FuzzTarget TARGET =

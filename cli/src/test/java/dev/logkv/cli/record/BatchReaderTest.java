@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the parser of the JSON lines that describe batches, including its error messages. */
 @Tag("text")
 class BatchReaderTest {
 

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the quoting and writing of CSV fields. */
 @Tag("text")
 class CsvFieldsTest {
 

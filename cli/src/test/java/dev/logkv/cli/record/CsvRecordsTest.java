@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests how CSV rows become records, and how malformed rows are reported. */
 @Tag("text")
 class CsvRecordsTest {
 

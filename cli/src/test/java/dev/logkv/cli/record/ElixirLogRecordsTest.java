@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the reader of the {@code elixir-log} import format, including torn entries. */
 @Tag("text")
 class ElixirLogRecordsTest {
 

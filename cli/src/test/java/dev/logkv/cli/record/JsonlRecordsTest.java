@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests how JSON lines become records, and how malformed lines are reported. */
 @Tag("text")
 class JsonlRecordsTest {
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that the completion script completes commands and options in bash. */
 class CompletionTest {
 
     @TempDir Path temp;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the location and permissions of the shell's history file. */
 class HistoryFileTest {
 
     @TempDir Path temp;

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests how the shell splits a line into words, with quotes, escapes and redirections. */
 @Tag("text")
 class WordsTest {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code import --bulk}, which stores all records or none. */
 @Tag("text")
 class BulkImportTest {
 

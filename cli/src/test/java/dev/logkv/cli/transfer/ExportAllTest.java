@@ -26,6 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests that {@code export --all} and {@code apply} reproduce a store and detect incomplete input.
+ */
 class ExportAllTest {
 
     /** Users keep such files, so every later release must read this one. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that {@code export --spreadsheet} protects text that a spreadsheet would convert. */
 @Tag("text")
 class ExportSpreadsheetTest {
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the {@code import} and {@code export} commands together, including round trips. */
 @Tag("text")
 class ImportExportTest {
 

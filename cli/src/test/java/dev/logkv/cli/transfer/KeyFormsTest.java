@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the sortable forms that {@code import} gives to numbers and times in keys. */
 @Tag("text")
 class KeyFormsTest {
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the set of keys with which an import detects duplicates. */
 class SeenKeysTest {
 
     @Test

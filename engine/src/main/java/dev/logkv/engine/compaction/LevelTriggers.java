@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * Compaction triggers and compaction debt: decides when an upper level has enough runs to be
  * compacted, and measures how far compaction is behind.
  *
- * <p>Under write load, a full level waits for a round into the bottom level if it will be large
- * enough for one before it reaches twice the trigger count ({@link TreeShape#runsPerLevel()}).
- * Compacting it into the next level instead would write all its data one more time. That takes time
- * from the bottom rounds, and while level 1 has runs, those of level 0 must pass through it too.
+ * <p>A level is full at the trigger count of runs ({@link TreeShape#runsPerLevel()}). Under write
+ * load, its compaction is postponed if, before it has twice that many runs, it will be large enough
+ * to be compacted directly into the bottom level. The alternative, compacting it into the next
+ * level, writes all its data one more time and delays compactions into the bottom. It also
+ * persists: while level 1 has runs, the newer runs of level 0 cannot bypass it.
  */
 final class LevelTriggers {
 

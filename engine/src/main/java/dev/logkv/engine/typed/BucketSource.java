@@ -7,7 +7,10 @@ import dev.logkv.Range;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts any {@link Bucket} implementation to a {@link MapSource}. */
+/**
+ * The storage behind {@link Bucket#asMap}: forwards a typed map's reads and writes, as bytes, to
+ * any {@link Bucket} implementation.
+ */
 public class BucketSource implements MapSource {
 
     private final Bucket bucket;

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the common file header detects corruption, truncation and newer formats. */
 class EnvelopeTest {
 
     private static final UUID STORE = new UUID(1, 2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+/** Tests that a single flipped bit is found and corrected, and other corruption is left alone. */
 class FlippedBitTest {
 
     private final SplittableRandom random = new SplittableRandom(8);

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the key hash agrees for arrays and segments, and distributes keys evenly. */
 class KeyHashTest {
 
     @Test

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the formatting and parsing of numbered file names. */
 class NumberedNameTest {
 
     @ParameterizedTest

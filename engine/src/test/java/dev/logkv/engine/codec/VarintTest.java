@@ -7,6 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the variable-length encoding of {@code int} values, and the rejection of malformed input.
+ */
 class VarintTest {
 
     @ParameterizedTest

@@ -8,6 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the variable-length encoding of {@code long} values, and the rejection of malformed input.
+ */
 class VarlongTest {
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the order, comparison count and allocation of the merging iterator. */
 class MergingCursorTest {
 
     /** An encoded operation with its bucket, key and sequence number. */

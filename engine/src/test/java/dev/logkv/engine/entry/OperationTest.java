@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding, decoding and validation of operations. */
 class OperationTest {
 
     @Test

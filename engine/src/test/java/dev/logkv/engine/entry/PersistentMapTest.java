@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests that the immutable sorted map matches a {@code TreeMap} and stays balanced. */
 class PersistentMapTest {
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests searches of a memtable's range tombstones while more are added. */
 class RangeDeletionLogTest {
 
     @ParameterizedTest

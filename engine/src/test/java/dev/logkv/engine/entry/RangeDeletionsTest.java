@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the lookup and fragmentation of range tombstones, and their cost. */
 class RangeDeletionsTest {
 
     private static final long ALL = Long.MAX_VALUE;

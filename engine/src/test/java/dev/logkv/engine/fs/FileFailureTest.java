@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that messages about I/O errors give the path, the cause and a remedy. */
 class FileFailureTest {
 
     private static final Path PATH = Path.of("/data/LOCK");

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests how log segments grow, and how options and small disks limit their size. */
 class SegmentSizesTest {
 
     private static final long KIB = 1 << 10;

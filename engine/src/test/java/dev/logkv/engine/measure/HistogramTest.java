@@ -7,6 +7,7 @@ import dev.logkv.Latencies.Latency;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the bucket boundaries and weighted counts of the latency histogram. */
 class HistogramTest {
 
     private final Histogram histogram = new Histogram();

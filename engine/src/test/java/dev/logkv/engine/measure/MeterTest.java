@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests which operations are sampled for latency measurement, and with what weight. */
 class MeterTest {
 
     private static final int OPERATIONS = 1_000_000;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests memtable cursors against a model, also while writes continue. */
 class MemtableCursorTest {
 
     private static final long SEED = 42;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests point lookups in a memtable, its memory use and allocation failures. */
 class MemtableFindTest {
 
     private static final long SEED = 42;

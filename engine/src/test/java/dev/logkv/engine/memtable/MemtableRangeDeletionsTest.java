@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests how a memtable indexes range tombstones and shows them at each sequence number. */
 class MemtableRangeDeletionsTest {
 
     private static final long SEED = 42;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the accounting and the debt of a memory budget that several stores share. */
 class SharedMemoryTest {
 
     private final SharedMemory shared = new SharedMemory(1 << 20);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests that a memtable cursor skips to newer keys, and sorts only the scanned bucket. */
 class TreeCursorTest {
 
     private static final long FIRST = 1_000;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests a store's transition to read-only when memory runs out during the notification. */
 class HealthTest {
 
     private final Logger logger = Logger.getLogger("dev.logkv");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests waiting for earlier point reads to end while new ones keep starting. */
 class PointReadsTest {
 
     private final PointReads reads = new PointReads();

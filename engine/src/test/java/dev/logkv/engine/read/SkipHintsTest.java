@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests how skip hints are combined, evicted and forked, and how their memory is counted. */
 class SkipHintsTest {
 
     private static final long BUDGET = 1 << 20;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.Test;
 
+/** Tests the contents and the memory bound of the cache of decompressed blocks. */
 class InflatedBlocksTest {
 
     private static final int BLOCK_BYTES = 100;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the exponential backoff of failed background tasks. */
 final class RetryPolicyTest {
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the count of recent scans, which can trigger compaction in a small store. */
 class RecentScansTest {
 
     private final RecentScans scans = new RecentScans();

@@ -1,6 +1,6 @@
 package dev.logkv.jcache;
 
-/** Logs this module's warnings. */
+/** Logs the warnings of the JCache provider. */
 final class Log {
 
     private static final System.Logger LOG = System.getLogger(StoreAddress.LOGGER);

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Equal keys are one entry, other keys are not, and keys have no length limit. */
+/**
+ * Tests how cache keys map to stored entries: equal keys share one entry, unequal keys do not, and
+ * keys can have any length.
+ */
 class KeysTest {
 
     private final LogKVCachingProvider provider = new LogKVCachingProvider();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the Micrometer meters of open, failed, closed and reopened stores. */
 class LogKVMetricsTest {
 
     private static final byte[] KEY = {1};

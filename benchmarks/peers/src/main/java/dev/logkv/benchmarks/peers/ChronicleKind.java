@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Chronicle Map. */
+/** Configures and opens Chronicle Map, an off-heap hash map, as a benchmark engine. */
 public final class ChronicleKind extends EngineKind {
 
     public ChronicleKind() {

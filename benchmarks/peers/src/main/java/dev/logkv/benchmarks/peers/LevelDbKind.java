@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** LevelDB, the port to Java. */
+/** Configures and opens the Java port of LevelDB as a benchmark engine. */
 public final class LevelDbKind extends EngineKind {
 
     public LevelDbKind() {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** LMDB through lmdbjava. */
+/** Configures and opens LMDB, through lmdbjava, as a benchmark engine. */
 public final class LmdbKind extends EngineKind {
 
     public LmdbKind() {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** MapDB. */
+/** Configures and opens a MapDB tree map as a benchmark engine. */
 public final class MapDbKind extends EngineKind {
 
     public MapDbKind() {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** MVStore, the storage engine of H2. */
+/** Configures and opens MVStore, the storage engine of H2, as a benchmark engine. */
 public final class MvStoreKind extends EngineKind {
 
     public MvStoreKind() {

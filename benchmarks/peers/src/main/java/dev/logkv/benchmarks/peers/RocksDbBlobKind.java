@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** RocksDB with BlobDB, which stores large values in separate files. */
+/** The benchmark engine for RocksDB with BlobDB, which stores large values in separate files. */
 public final class RocksDbBlobKind extends RocksDbKind {
 
     static final int VALUE_BYTES_MIN = 1 << 10;

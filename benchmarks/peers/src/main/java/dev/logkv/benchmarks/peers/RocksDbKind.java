@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** RocksDB through its own JNI binding. */
+/** Configures and opens RocksDB, through its own JNI binding, as a benchmark engine. */
 public class RocksDbKind extends EngineKind {
 
     public RocksDbKind() {

@@ -4,7 +4,7 @@ import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.Scale;
 import java.nio.file.Path;
 
-/** RocksDB with pessimistic transactions and their default options. */
+/** The benchmark engine for RocksDB with pessimistic transactions and their default options. */
 public final class RocksDbLocksKind extends RocksDbKind {
 
     public RocksDbLocksKind() {

@@ -4,7 +4,7 @@ import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.Scale;
 import java.nio.file.Path;
 
-/** RocksDB with optimistic transactions. */
+/** The benchmark engine for RocksDB with optimistic transactions. */
 public final class RocksDbOptimisticKind extends RocksDbKind {
 
     public RocksDbOptimisticKind() {

@@ -6,7 +6,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Snapshot;
 
-/** A snapshot of RocksDB. */
+/** Adapts a RocksDB snapshot to the interface through which benchmarks read snapshots. */
 final class RocksDbSnapshot implements EngineSnapshot {
 
     private final RocksDB db;

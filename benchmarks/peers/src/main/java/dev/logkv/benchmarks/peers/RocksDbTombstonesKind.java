@@ -17,7 +17,10 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
-/** RocksDB with its options for scans over many tombstones, which are off by default. */
+/**
+ * The benchmark engine for RocksDB with its options for scans over many tombstones, which are off
+ * by default.
+ */
 public final class RocksDbTombstonesKind extends RocksDbKind {
 
     /**

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** JetBrains Xodus, through its Environment API. */
+/** Configures and opens JetBrains Xodus, through its Environment API, as a benchmark engine. */
 public final class XodusKind extends EngineKind {
 
     public XodusKind() {

@@ -6,7 +6,7 @@ import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
 
-/** Creates a key-value store for each task. */
+/** Creates a LogKV key-value store for each Kafka Streams task. */
 class KeyValueSupplier implements KeyValueBytesStoreSupplier {
 
     private final String name;

@@ -6,7 +6,7 @@ import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.SessionBytesStoreSupplier;
 import org.apache.kafka.streams.state.SessionStore;
 
-/** Creates a session store for each task. */
+/** Creates a LogKV session store for each Kafka Streams task. */
 class SessionSupplier extends TimedSupplier implements SessionBytesStoreSupplier {
 
     private final boolean isReadByTime;

@@ -5,7 +5,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.VersionedBytesStoreSupplier;
 import org.apache.kafka.streams.state.internals.VersionedKeyValueToBytesStoreAdapter;
 
-/** Creates a versioned store for each task. */
+/** Creates a LogKV versioned store for each Kafka Streams task. */
 record VersionedSupplier(String name, long historyRetentionMs)
         implements VersionedBytesStoreSupplier {
 

@@ -6,7 +6,7 @@ import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowStore;
 
-/** Creates a window store for each task. */
+/** Creates a LogKV window store for each Kafka Streams task. */
 class WindowSupplier extends TimedSupplier implements WindowBytesStoreSupplier {
 
     private final long windowMillis;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that every public method rejects an unsupported version of Kafka Streams. */
 class KafkaVersionTest {
 
     @Test

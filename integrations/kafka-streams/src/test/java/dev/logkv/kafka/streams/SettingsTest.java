@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how the {@code logkv.} settings of Kafka Streams are validated and become options. */
 class SettingsTest {
 
     private static Options withLz4(Map<String, ?> configuration) {

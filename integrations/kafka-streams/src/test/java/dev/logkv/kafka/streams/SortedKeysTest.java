@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests that keys are returned sorted, in a single pass only if they fit in memory. */
 class SortedKeysTest {
 
     @ParameterizedTest
