@@ -114,7 +114,7 @@ public final class SimulatedScheduler implements Scheduler {
         }
         try {
             if (!pumpUntilDone(future, UNTIL_WOKEN)) {
-                throw fail("deadlock: nobody left to complete what is awaited", null);
+                throw fail("deadlock: no task is left to complete the awaited future", null);
             }
             return future.join();
         } finally {

@@ -55,7 +55,7 @@ public final class StoreFiles {
             }
             if (manifests != 1 || !found.isEmpty()) {
                 throw new AssertionError(
-                        "closed with %s manifests and files that nobody needs: %s"
+                        "closed with %s manifests and unneeded files: %s"
                                 .formatted(manifests, found));
             }
         } catch (IOException e) {

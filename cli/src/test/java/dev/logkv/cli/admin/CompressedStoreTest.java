@@ -1,5 +1,6 @@
 package dev.logkv.cli.admin;
 
+import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Compression;
@@ -10,7 +11,6 @@ import dev.logkv.cli.Cli;
 import dev.logkv.engine.codec.Envelope;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,10 +52,6 @@ class CompressedStoreTest {
                             .findFirst()
                             .orElseThrow();
         }
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     @Test

@@ -49,7 +49,7 @@ class FlushCompactTest {
         Cli.Result result = Cli.run("compact", store);
 
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).isEmpty(); // nobody watches, so no progress
+        assertThat(result.err()).isEmpty(); // no terminal, so no progress
         assertThat(result.out())
                 .containsPattern("(?m)^ +bottom +.* [0-9.,]+ [a-zA-Z]+ +1 +1$")
                 .containsPattern("(?m)^compacted in .*: .* of tables written$");

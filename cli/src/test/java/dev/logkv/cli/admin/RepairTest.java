@@ -42,7 +42,7 @@ class RepairTest {
         Cli.Result result = Cli.run("repair", store, target);
 
         assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
-        assertThat(result.err()).isEmpty(); // nobody watches, so no progress
+        assertThat(result.err()).isEmpty(); // no terminal, so no progress
         assertThat(result.out())
                 .contains("repaired, nothing is lost: ")
                 .contains(" operations in " + target + "; the original files are in " + store);

@@ -93,7 +93,7 @@ class TreeDrawingTest {
     void storeWithoutTables_saysSo() {
         assertThat(new TreeDrawing(SampleStats.of(4096, 3)).lines(Style.PLAIN))
                 .anyMatch(line -> line.contains("no tables yet"))
-                .noneMatch(line -> line.contains("not in use"));
+                .noneMatch(line -> line.contains("dead space"));
     }
 
     @Test

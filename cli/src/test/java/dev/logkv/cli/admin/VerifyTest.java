@@ -34,7 +34,7 @@ class VerifyTest {
         Cli.Result result = Cli.run("verify", store());
 
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).isEmpty(); // nobody watches, so no progress
+        assertThat(result.err()).isEmpty(); // no terminal, so no progress
         assertThat(result.out())
                 .containsPattern("(?m)^intact: [0-9]+ files, .*, 2 operations read$");
     }

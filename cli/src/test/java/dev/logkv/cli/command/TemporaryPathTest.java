@@ -2,9 +2,11 @@ package dev.logkv.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -36,12 +38,11 @@ class TemporaryPathTest {
         Path other = Files.writeString(temp.resolve("out.csv"), "old");
         Process process =
                 new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Holder.class.getName(),
-                                other.toString())
+                                ChildJvm.command(
+                                        System.getProperty("java.class.path"),
+                                        Holder.class,
+                                        List.of(),
+                                        other.toString()))
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
         try {

@@ -1,10 +1,11 @@
 package dev.logkv.cli.record;
 
+import static dev.logkv.build.Utf8.bytes;
+
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -50,9 +51,5 @@ public final class BatchFuzz {
                 isMore = !e.isFinal();
             }
         }
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.cli.record;
 
+import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -154,9 +155,5 @@ class BatchReaderTest {
             }
         }
         return lines;
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

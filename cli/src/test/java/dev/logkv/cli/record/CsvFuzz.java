@@ -1,5 +1,6 @@
 package dev.logkv.cli.record;
 
+import static dev.logkv.build.Utf8.bytes;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
 import dev.logkv.testkit.fuzz.FuzzOracle;
@@ -7,7 +8,6 @@ import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -58,9 +58,5 @@ public final class CsvFuzz {
         } catch (BadRecordException | IllegalArgumentException e) {
             throw new AssertionError("what was written is refused", e);
         }
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.cli.record;
 
+import static dev.logkv.build.Utf8.bytes;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
 import dev.logkv.testkit.fuzz.FuzzOracle;
@@ -7,7 +8,6 @@ import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Fuzzes the JSON-lines reader: accepted records must survive a round trip. */
@@ -45,9 +45,5 @@ public final class JsonlFuzz {
                 Pair.allOf(
                         new JsonlRecords(new ByteArrayInputStream(out.toByteArray()), List.of()));
         require(again.equals(read), "other records");
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

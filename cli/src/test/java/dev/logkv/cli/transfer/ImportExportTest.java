@@ -193,7 +193,7 @@ class ImportExportTest {
     }
 
     @Test
-    void export_inPlaceOfAFile_isReadByWhoeverCouldReadThat() throws IOException {
+    void export_replacingAFile_keepsItsPermissions() throws IOException {
         importTrades();
         Path file = Files.writeString(temp.resolve("out.csv"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));

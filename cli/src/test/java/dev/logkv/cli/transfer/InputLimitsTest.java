@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.ChildJvm;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
 import dev.logkv.cli.record.RecordLimits;
@@ -74,17 +75,16 @@ class InputLimitsTest {
     /** In a JVM of its own, to show that a heap that is really full leaves room for the report. */
     @Test
     void endlessLine_inASmallHeap_isAShortageOfMemory_withItsNumber() throws Exception {
-        var line = new ArrayList<String>();
-        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(
-                List.of(
-                        "-Xmx48m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
+        List<String> line =
+                ChildJvm.command(
                         System.getProperty("java.class.path"),
-                        Main.class.getName()));
-        line.addAll(List.of("import", imports.store().toString(), "-", "--key=id", "--skip-bad"));
+                        Main.class,
+                        List.of("-Xmx48m"),
+                        "import",
+                        imports.store().toString(),
+                        "-",
+                        "--key=id",
+                        "--skip-bad");
         Path said = imports.directory().resolve("said");
         Process process =
                 new ProcessBuilder(line)

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class PagePrefaulterTest {
 
     @Test
-    void bytes_ofAFastWriter_areWhatHeWritesSoon() {
+    void bytes_ofAFastWriter_followItsWriteRate() {
         assertThat(PagePrefaulter.bytesAhead(PagePrefaulter.STEP_BYTES, 10)).isEqualTo(15_728_550);
     }
 

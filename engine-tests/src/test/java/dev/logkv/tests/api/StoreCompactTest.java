@@ -51,7 +51,7 @@ final class StoreCompactTest {
 
     /** {@code compact} does not wait for data that is written after the call. */
     @Test
-    void compact_whileSomebodyWrites_returns() {
+    void compact_duringWrites_returns() {
         for (int i = 0; i < 5 * KEYS; i++) {
             put();
         }

@@ -77,7 +77,7 @@ class ReadOnlyStoreTest {
     }
 
     @Test
-    void refresh_afterWhateverAWriterDid_showsWhatHeSees() {
+    void refresh_afterAnyWrites_showsTheWritersState() {
         SplittableRandom random = new SplittableRandom(22);
         Path store = temp.resolve("store");
         LogKV db = TreeStore.open(store);

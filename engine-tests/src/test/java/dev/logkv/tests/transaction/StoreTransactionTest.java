@@ -136,7 +136,7 @@ class StoreTransactionTest {
 
     @ParameterizedTest
     @EnumSource
-    void commit_somebodyChangedWhatWasRead_isRefused(Durability durability) {
+    void commit_readSetChanged_isRefused(Durability durability) {
         assertConflict(durability, transaction -> transaction.get(bytes("a")), "a");
         assertConflict(durability, transaction -> transaction.get(bytes("b")), "b");
         assertConflict(durability, transaction -> entries(transaction.scan(Range.all())), "zz");

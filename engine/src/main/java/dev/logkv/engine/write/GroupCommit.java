@@ -31,7 +31,7 @@ public final class GroupCommit implements Task {
     /** How long a group of synced writes may remain without a witness in the log. */
     private static final long WITNESS_DELAY_MILLIS = 1_000;
 
-    private static final long NOBODY = -1;
+    private static final long NO_LONE_WRITE = -1;
 
     /** After contention is seen, this many synced writes skip the single-writer fast path. */
     private static final int WRITES_TOGETHER = 32;
@@ -59,8 +59,8 @@ public final class GroupCommit implements Task {
     private boolean closed;
     private int togetherLeft;
 
-    /** The time of the last fast-path write, or {@link #NOBODY} if a mark follows it. */
-    private final AtomicLong aloneMillis = new AtomicLong(NOBODY);
+    /** The time of the last fast-path write, or {@link #NO_LONE_WRITE} if a mark follows it. */
+    private final AtomicLong aloneMillis = new AtomicLong(NO_LONE_WRITE);
 
     // Accessed only by the sync task.
     private long lastSyncMillis;
@@ -184,7 +184,7 @@ public final class GroupCommit implements Task {
 
     /** Schedules a mark, in case no later record becomes the witness of a fast-path write. */
     private void noteAlone() {
-        if (aloneMillis.getAndSet(scheduler.millis()) == NOBODY) {
+        if (aloneMillis.getAndSet(scheduler.millis()) == NO_LONE_WRITE) {
             signal.send();
         }
     }
@@ -234,7 +234,7 @@ public final class GroupCommit implements Task {
             lastSyncMillis = scheduler.millis(); // the new write gets a full interval
         }
         long alone = aloneMillis.get();
-        if (alone != NOBODY) {
+        if (alone != NO_LONE_WRITE) {
             lastSyncMillis = Math.max(lastSyncMillis, alone);
             witnessDueMillis = alone + WITNESS_DELAY_MILLIS;
         }
@@ -295,7 +295,7 @@ public final class GroupCommit implements Task {
 
     private void leaveWitness() {
         witnessDueMillis = Long.MAX_VALUE;
-        aloneMillis.set(NOBODY); // before the mark: a later fast-path write sets it again
+        aloneMillis.set(NO_LONE_WRITE); // before the mark: a later fast-path write sets it again
         if (!health.isReadOnly()) {
             writePath.leaveWitness();
         }

@@ -38,7 +38,7 @@ class DirectoryLockTest {
 
     /** The process that is creating the lock file may be suspended and resume much later. */
     @Test
-    void lock_somebodyIsMakingTheFileAndDoesNotEnd_isRefused() throws IOException {
+    void lock_creationOfTheFileNeverEnds_isRefused() throws IOException {
         Path unfinished = store.resolve(DirectoryLock.UNFINISHED);
         try (FileChannel other =
                         FileChannel.open(

@@ -170,7 +170,7 @@ class DiskFileSystemTest {
 
     /** An administrator who inspects a service's store must not lock the service out. */
     @Test
-    void root_inTheDirectoryOfSomebodyElse_makesEverythingForThem() throws IOException {
+    void root_inAnotherUsersDirectory_createsFilesForThatUser() throws IOException {
         assumePosix();
         Path service = Files.createDirectory(temp.resolve("service"));
         assumeTrue(inodeOf(service).user() == 0, "runs as root");

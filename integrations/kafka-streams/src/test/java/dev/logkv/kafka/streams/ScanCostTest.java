@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Effort;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ class ScanCostTest {
 
     private static final Duration DAY = Duration.ofDays(1);
     private static final long NOW = 1_700_000_000_000L;
-    private static final int ENTRIES = 16;
+    private static final int ENTRIES = Effort.of(16, 40);
 
     @TempDir private Path instance;
 

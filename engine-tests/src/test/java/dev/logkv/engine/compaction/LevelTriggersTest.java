@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Tests which level the compaction picker chooses, and when, as flushes fill the levels. Also
  * covers compaction debt and the size of flushed tables.
  */
-final class FullnessTest {
+final class LevelTriggersTest {
 
     /** The number of runs that make a level full. Its compaction may wait for twice as many. */
     private static final int RUNS_PER_LEVEL = 2;
