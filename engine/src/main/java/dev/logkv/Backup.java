@@ -354,7 +354,8 @@ public final class Backup {
      * The result of a restore.
      *
      * @param store the directory of the restored store
-     * @param backup the number of the backup that leads up to the restored point in time
+     * @param backup the number of the restored backup; for a point in time, that of the newest
+     *     backup whose history contains it
      * @param sequence the sequence number of the newest operation in the store
      * @param time when that operation was written, or slightly later
      * @param bytes the number of bytes copied

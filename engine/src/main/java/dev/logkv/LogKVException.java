@@ -87,7 +87,7 @@ public abstract sealed class LogKVException extends RuntimeException {
          * @param holder a human-readable description of the lock holder
          */
         public Locked(Path directory, String holder) {
-            super("the store in " + directory + " is already open: " + holder, null);
+            super("the store in " + directory + " is already open " + holder, null);
         }
 
         /**

@@ -159,7 +159,7 @@ public final class DeleteCommand implements Callable<Integer> {
             EntryCount count = counter.get();
             return "removed " + count + (count.number() == 1 ? " key" : " keys");
         } catch (LogKVException.Corruption cause) {
-            return "removed an unknown number of keys: " + cause.getMessage();
+            return "removed the range; its keys could not be counted: " + cause.getMessage();
         }
     }
 }

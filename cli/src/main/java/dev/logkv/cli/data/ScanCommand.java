@@ -33,7 +33,7 @@ import picocli.CommandLine.ParentCommand;
             "Examples:",
             "  logkv scan data",
             "  logkv scan data --bucket trades --prefix xrp-eth/ --reverse --limit 10",
-            "  logkv scan data --from a --to n --hex"
+            "  logkv scan data --from 61 --to 6e --hex"
         })
 public final class ScanCommand implements Callable<Integer> {
 

@@ -267,7 +267,7 @@ public final class Demo {
                         .row("operations in the log", Humanize.count(stats.entries()))
                         .row("records in the log", Humanize.bytes(stats.logBytes()))
                         .row("files on disk", Humanize.bytes(stats.diskBytes()))
-                        .row("indexes in memory", Humanize.bytes(stats.indexBytes())));
+                        .row("memtables", Humanize.bytes(stats.indexBytes())));
     }
 
     private static Table latencyTable() {

@@ -65,8 +65,7 @@ final class ImportReport {
     String stored() {
         return isBulk
                 ? "nothing was imported"
-                : "the %s records before it are stored"
-                        .formatted(Humanize.count(importer.stored()));
+                : "records stored before it: %s".formatted(Humanize.count(importer.stored()));
     }
 
     /**

@@ -93,7 +93,7 @@ class BackupTest {
         Cli.Result result = Cli.run("backups", backups, "--verify");
         assertThat(result.exitCode()).isEqualTo(ExitCodes.DAMAGE);
         assertThat(result.out())
-                .contains(table.getFileName() + " is corrupt at offset 0: wrong checksum")
+                .contains(table.getFileName() + " is corrupt at offset 0: checksum mismatch")
                 .contains("; needed by backup 2\n")
                 .containsPattern("corrupt \\(problems: 1\\): .*; can be restored: backup 1\n");
         assertThat(Cli.run("backups", backups, "--verify", "--json").out())

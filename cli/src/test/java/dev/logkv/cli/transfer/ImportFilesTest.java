@@ -163,7 +163,7 @@ class ImportFilesTest {
         Cli.Result result = importBytes(Arrays.copyOf(zipped, zipped.length / 2));
 
         assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("file.csv: ", "records before it are stored");
+        assertThat(result.err()).contains("file.csv: ", "records stored before it");
         assertThat(scan().lines()).hasSizeGreaterThan(4_000);
     }
 

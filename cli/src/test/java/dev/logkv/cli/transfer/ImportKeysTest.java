@@ -66,7 +66,7 @@ class ImportKeysTest {
 
         assertThat(result.exitCode()).isEqualTo(5);
         assertThat(result.err())
-                .contains("line 4: the key 'A/1' already exists; the 2 records before it are")
+                .contains("line 4: the key 'A/1' already exists; records stored before it: 2")
                 .doesNotContain("--on-duplicate");
         assertThat(guests()).containsExactly("A/1 Ada", "A/2 Bo");
     }
@@ -127,7 +127,7 @@ class ImportKeysTest {
         assertThat(result.err())
                 .contains("line 3, column 'to': 'b/c' contains '/'")
                 .contains("--key-separator")
-                .contains("the 1 records before it are stored\n");
+                .contains("records stored before it: 1\n");
 
         Cli.run("delete", store, "--all");
         result = importKeys(text, "from,to", "--key-separator", "|");

@@ -34,7 +34,7 @@ class StoreLockTest {
             assertThat(holder.line()).isEqualTo(LockHolder.OPEN);
             assertThatThrownBy(() -> LogKV.open(directory))
                     .isInstanceOf(LogKVException.Locked.class)
-                    .hasMessageContaining("the store in " + directory + " is already open: ")
+                    .hasMessageContaining("the store in " + directory + " is already open ")
                     .hasMessageContaining("process " + holder.pid() + " ");
             holder.endInput();
             assertThat(holder.exitCode()).isZero();
@@ -62,7 +62,7 @@ class StoreLockTest {
             for (Path path : List.of(directory, link, directory.resolve("link/./link/."))) {
                 assertThatThrownBy(() -> LogKV.open(path))
                         .isInstanceOf(LogKVException.Locked.class)
-                        .hasMessageEndingWith("is already open: by this process");
+                        .hasMessageEndingWith("is already open by this process");
             }
             // The attempts must not release the lock, as closing any descriptor does on POSIX.
             try (ChildJvm other = startHolder()) {

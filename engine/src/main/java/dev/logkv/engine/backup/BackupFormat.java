@@ -169,7 +169,8 @@ final class BackupFormat {
                             .formatted(bytes.length, length));
         }
         if (header.get(Layouts.U32, BODY_CHECKSUM) != bodyChecksum(bytes)) {
-            throw new LogKVException.Corruption(name, HEADER_BYTES, "wrong checksum of the body");
+            throw new LogKVException.Corruption(
+                    name, HEADER_BYTES, "checksum mismatch in the body");
         }
         try {
             return read(bytes, name, number, header);

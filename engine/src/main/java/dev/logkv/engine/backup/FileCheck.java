@@ -115,7 +115,7 @@ final class FileCheck {
                 return new LogKVException.Corruption(
                         file.name(),
                         at,
-                        "wrong checksum of the bytes from there to offset " + expected.getKey());
+                        "checksum mismatch in the bytes up to offset " + expected.getKey());
             }
             at = expected.getKey();
         }

@@ -160,7 +160,7 @@ public final class Envelope {
             throw new LogKVException.Corruption(
                     file,
                     base,
-                    "wrong checksum of the header: stored %08x, computed %08x"
+                    "checksum mismatch in the header: stored %08x, computed %08x"
                             .formatted(expected, actual));
         }
         int version = bytes.get(Layouts.U16, VERSION) & 0xffff;

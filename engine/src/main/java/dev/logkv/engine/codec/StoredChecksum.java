@@ -58,7 +58,7 @@ public final class StoredChecksum {
         return new LogKVException.Corruption(
                 name,
                 offset,
-                "wrong checksum of the %s: stored %08x, computed %08x"
+                "checksum mismatch in the %s: stored %08x, computed %08x"
                         .formatted(part, expected, actual));
     }
 }

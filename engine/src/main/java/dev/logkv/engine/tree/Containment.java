@@ -105,7 +105,7 @@ final class Containment {
         if (announced.add(file.file())) {
             String problem =
                     file.problem()
-                            + "; the store stays writable. If its stats list key ranges for this file, delete them to clear it";
+                            + "; the store stays writable. To clear it, delete the key ranges that 'logkv stats' (Stats.corruptFiles) lists for this file, if any";
             context.health()
                     .report(
                             new Event.TaskFailed(
