@@ -368,7 +368,8 @@ class ImportFilesTest {
                 importBytes("[{\"id\":1},\n{\"id\":2}".getBytes(StandardCharsets.UTF_8));
 
         assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("line 2: not JSON: the end is missing; the 2 records");
+        assertThat(result.err())
+                .contains("line 2: not JSON: the end is missing; records stored before it: 2");
     }
 
     @Test
