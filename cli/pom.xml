@@ -105,27 +105,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <!-- The randomized tests at their full counts. -->
-        <profile>
-            <id>crash</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <!-- Mutated rows in ColumnCutterTest. -->
-                                <logkv.cli.rows>20000</logkv.cli.rows>
-                                <!-- Random stores in ExportAllTest. -->
-                                <logkv.cli.seeds>2</logkv.cli.seeds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

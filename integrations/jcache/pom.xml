@@ -171,23 +171,5 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The randomized tests with their large counts. -->
-        <profile>
-            <id>crash</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <logkv.bound.fills>10</logkv.bound.fills>
-                                <logkv.bound.changes>3000</logkv.bound.changes>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
     </profiles>
 </project>

@@ -145,24 +145,5 @@
                 </dependency>
             </dependencies>
         </profile>
-        <!-- The randomized tests with their large counts. -->
-        <profile>
-            <id>crash</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <logkv.seeds>10</logkv.seeds>
-                                <logkv.steps>90</logkv.steps>
-                                <logkv.longKeys.operations>400</logkv.longKeys.operations>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
     </profiles>
 </project>

@@ -2,6 +2,7 @@ package dev.logkv.cli.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.cli.console.KeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("text")
 class ColumnCutterTest {
 
-    private static final int ROWS = Integer.getInteger("logkv.cli.rows", 4_000);
+    private static final int ROWS = Effort.of(4_000, 20_000);
 
     private static final List<String> PARTS =
             List.of(

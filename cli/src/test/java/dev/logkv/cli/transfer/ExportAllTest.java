@@ -8,6 +8,7 @@ import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Effort;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,7 @@ class ExportAllTest {
 
     /** Seed 0 stands for an empty store. */
     static LongStream seeds() {
-        return LongStream.rangeClosed(0, Integer.getInteger("logkv.cli.seeds", 1));
+        return LongStream.rangeClosed(0, Effort.of(1, 2));
     }
 
     @ParameterizedTest

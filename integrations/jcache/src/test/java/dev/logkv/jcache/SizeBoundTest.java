@@ -7,6 +7,7 @@ import dev.logkv.Cursor;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Effort;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,10 +34,10 @@ class SizeBoundTest {
     private static final int MB = 1 << 20;
 
     /** The amount to write, as a multiple of the bound. */
-    private static final int FILLS = Integer.getInteger("logkv.bound.fills", 5);
+    private static final int FILLS = Effort.of(5, 10);
 
     /** The number of random changes per thread. */
-    private static final int CHANGES = Integer.getInteger("logkv.bound.changes", 1_500);
+    private static final int CHANGES = Effort.of(1_500, 3_000);
 
     /** With its key of 4 bytes and the overhead, an entry with this value counts 1,024 bytes. */
     private static final byte[] VALUE = new byte[988];

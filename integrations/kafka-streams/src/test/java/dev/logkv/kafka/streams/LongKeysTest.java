@@ -4,6 +4,7 @@ import static dev.logkv.kafka.streams.TaskFixture.value;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Keys around and above the engine's limit. The differential test has them in all store kinds. */
 class LongKeysTest {
 
-    private static final int OPERATIONS = Integer.getInteger("logkv.longKeys.operations", 40);
+    private static final int OPERATIONS = Effort.of(40, 400);
 
     @TempDir private Path instance;
 

@@ -2,6 +2,7 @@ package dev.logkv.kafka.streams.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class DifferentialTest {
 
-    private static final int STEPS = Integer.getInteger("logkv.steps", 50);
+    private static final int STEPS = Integer.getInteger("logkv.steps", Effort.of(50, 90));
 
     /**
      * Beyond every retention. Not further, because Kafka's caches visit each segment on the way.
@@ -60,7 +61,7 @@ class DifferentialTest {
     static Stream<Arguments> runs() {
         long first = Long.getLong("logkv.seed", 0);
         String only = System.getProperty("logkv.shape");
-        return LongStream.range(first, first + Long.getLong("logkv.seeds", 1))
+        return LongStream.range(first, first + Long.getLong("logkv.seeds", Effort.of(1, 10)))
                 .boxed()
                 .flatMap(
                         seed ->
