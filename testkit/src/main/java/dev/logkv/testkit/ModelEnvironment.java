@@ -24,7 +24,7 @@ public interface ModelEnvironment extends AutoCloseable {
     /** Advances time. */
     void advance(long millis);
 
-    /** Runs some turns of the background tasks, if this home controls their scheduling. */
+    /** Runs some turns of the background tasks, if this environment controls their scheduling. */
     void giveTurns(int turns);
 
     /**

@@ -41,7 +41,8 @@ public final class ModelRun {
     }
 
     /**
-     * Runs selected operations of a stream on a new store, then closes the store and its home.
+     * Runs selected operations of a stream on a new store, then closes the store and its
+     * environment.
      *
      * @param numbers the indexes of the operations, in the order to run them
      * @return a hash of the store's results

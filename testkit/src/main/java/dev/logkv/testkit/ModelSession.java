@@ -23,7 +23,7 @@ final class ModelSession {
 
     private LogKV store;
 
-    /** Opens the store in the given home. */
+    /** Opens the store in the given environment. */
     ModelSession(ModelEnvironment home, RandomKeys keys) {
         this.home = home;
         this.keys = keys;

@@ -51,7 +51,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
         return open(fs, PATH, options, shape, seed, clock, memory);
     }
 
-    /** Opens the store on the given ground. The seed determines the order of background work. */
+    /** Opens the store at the given location. The seed determines the order of background work. */
     static SimulatedStore open(
             StoreLocation location,
             Options options,

@@ -18,10 +18,10 @@ public interface StoreLocation extends AutoCloseable {
     void boundary(String label);
 
     /**
-     * Returns a separate ground with the files that a crash would leave now. The store that is open
-     * here is not affected.
+     * Returns a separate location with the files that a crash would leave now. The store that is
+     * open here is not affected.
      *
-     * @param powerLoss whether to keep only durable data, if this ground can simulate that;
+     * @param powerLoss whether to keep only durable data, if this location can simulate that;
      *     otherwise the result is that of a process crash
      */
     StoreLocation afterCrash(boolean powerLoss);

@@ -21,10 +21,10 @@ import java.util.Arrays;
  * windows. Keys with the same split share that prefix, and are pushed on a stack to be sorted from
  * its end.
  *
- * <p><b>Cost.</b> A common prefix is read once and then skipped. So many versions of one key, long
- * common prefixes, and keys that are prefixes of each other cost little more than reading them. The
- * recursion is at most eleven deep, one level per sorted byte. Sorting takes 12 bytes per entry, of
- * which 4 are the result.
+ * <p><b>Cost.</b> A common prefix is read once and then skipped. Therefore, many versions of one
+ * key, long common prefixes, and keys that are prefixes of each other cost little more than reading
+ * them. The recursion is at most eleven deep, one level per sorted byte. Sorting takes 12 bytes per
+ * entry, of which 4 are the result.
  */
 final class EntrySorter {
 

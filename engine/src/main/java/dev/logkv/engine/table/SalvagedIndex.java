@@ -65,11 +65,11 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
             byte[] copy = index.toArray(Layouts.U8);
             if (FlippedBit.correct(copy, footer.indexChecksum()) >= 0) {
                 try {
-                    MemorySegment mended =
+                    MemorySegment corrected =
                             Arena.ofAuto()
                                     .allocate(copy.length, Long.BYTES)
                                     .copyFrom(MemorySegment.ofArray(copy));
-                    BlockIndex blocks = BlockIndex.ofCopy(mended, footer, name);
+                    BlockIndex blocks = BlockIndex.ofCopy(corrected, footer, name);
                     return new SalvagedIndex(footer, blocks, true, true);
                 } catch (LogKVException.Corruption _) {
                     // More than one bit is corrupt: each block will be checked against its

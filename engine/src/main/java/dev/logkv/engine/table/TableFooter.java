@@ -177,7 +177,7 @@ record TableFooter(
             long number,
             @Nullable TableProperties known,
             Consumer<Loss> losses) {
-        MemorySegment bytes = mended(file, name, storeId, number, losses);
+        MemorySegment bytes = corrected(file, name, storeId, number, losses);
         long base = file.byteSize() - BYTES;
         try {
             return read(file, bytes, name);
@@ -191,7 +191,7 @@ record TableFooter(
     }
 
     /** Returns the bytes of the footer, after correcting a flipped bit if there is one. */
-    private static MemorySegment mended(
+    private static MemorySegment corrected(
             MemorySegment file, String name, UUID storeId, long number, Consumer<Loss> losses) {
         try {
             return check(file, name, storeId, number);
@@ -201,12 +201,13 @@ record TableFooter(
                 throw problem;
             }
             byte[] copy = file.asSlice(base).toArray(Layouts.U8);
-            int mended = FlippedBit.correctSealed(copy);
-            if (mended < 0) {
+            int corrected = FlippedBit.correctSealed(copy);
+            if (corrected < 0) {
                 throw problem;
             }
             MemorySegment bytes = check(MemorySegment.ofArray(copy), base, name, storeId, number);
-            losses.accept(Loss.anywhere(name, base + mended, "a bit of the footer is flipped", 0));
+            losses.accept(
+                    Loss.anywhere(name, base + corrected, "a bit of the footer is flipped", 0));
             return bytes;
         }
     }
