@@ -59,6 +59,20 @@ public interface Batch {
     /** Adds a range deletion; see {@link Bucket#deleteRange(Range)}. */
     Batch deleteRange(Bucket bucket, Range range);
 
+    /**
+     * Declares that this batch frees more space than it adds, although it contains small puts such
+     * as counters. On a full disk, it may then use the space that is reserved for deletions, like a
+     * batch without puts. The order of this call and the operations does not matter.
+     *
+     * <p>The declaration is not checked. Batches that add data exhaust the reserve, after which
+     * deletions are refused too.
+     *
+     * @see LogKV#headroomBytes
+     */
+    default Batch useDeletionReserve() {
+        return this;
+    }
+
     /** Returns the number of operations added. Deletions of empty ranges are not counted. */
     int count();
 }

@@ -478,6 +478,26 @@ public interface LogKV extends Bucket, AutoCloseable {
     Stats stats();
 
     /**
+     * Estimates how many more bytes can be written before puts throw {@link
+     * LogKVException.OutOfSpace}. It excludes the free-space floor, the space reserved for
+     * deletions and compactions, and garbage that is not yet reclaimed. A single write that is
+     * larger than a log segment needs a little more than twice its size.
+     *
+     * <p>If the result is low, the call also starts flushes and compactions in the background, as a
+     * refused write would. A caller that withholds writes therefore only needs to keep polling. The
+     * call queries the free disk space and waits for nothing else, so it is cheap enough to make
+     * many times per second. It does not consider whether the store is read-only.
+     *
+     * @return the bytes of log records, 0 if the disk is full, or {@link Long#MAX_VALUE} if the
+     *     disk has no fixed size
+     * @throws LogKVException.Io if the free disk space cannot be determined
+     * @see Batch#useDeletionReserve
+     */
+    default long headroomBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Returns the operation latencies and write stalls since the store was opened. Cheap enough to
      * call every second.
      */

@@ -113,7 +113,8 @@ public interface Directory extends AutoCloseable {
 
     /**
      * Returns the disk space available to this process in bytes, or {@link Long#MAX_VALUE} if the
-     * file system has no size, such as an unlimited in-memory one.
+     * file system has no size, such as an unlimited in-memory one. This and {@link #deviceBytes}
+     * use no channel, so they may be called on any thread.
      */
     long freeBytes() throws IOException;
 
@@ -125,7 +126,7 @@ public interface Directory extends AutoCloseable {
      * page fault would also trigger readahead, up to megabytes depending on the disk's settings,
      * and evict as much when memory is short.
      *
-     * <p>This is a hint. Unlike the other methods it may be called on any thread, because an
+     * <p>This is a hint. Unlike most other methods it may be called on any thread, because an
      * interrupt closes nothing that it uses. I/O errors are ignored, since the following access
      * fails in the same way.
      *

@@ -43,7 +43,9 @@ final class BatchBuilder implements Batch {
     private byte[] encoded = new byte[FIRST_CAPACITY];
     private int length;
     private int count;
-    private byte spaceKind = OperationKind.DELETE;
+    private boolean hasPut;
+    private boolean hasRangeDeletion;
+    private boolean usesReserve;
     private Set<Integer> ids = Set.of();
     private int lastId = -1;
     private boolean finished;
@@ -136,6 +138,15 @@ final class BatchBuilder implements Batch {
                         Operation.NEVER);
     }
 
+    @Override
+    public Batch useDeletionReserve() {
+        synchronized (lock) {
+            checkNotFinished();
+            usesReserve = true;
+        }
+        return this;
+    }
+
     private int idOf(Bucket bucket) {
         StoreBucket own = StoreBucket.of(bucket, store);
         own.checkWritable();
@@ -181,11 +192,8 @@ final class BatchBuilder implements Batch {
             ids = with(ids, bucket);
             lastId = bucket;
         }
-        if (!OperationKind.isDeletion(kind)) {
-            spaceKind = OperationKind.PUT;
-        } else if (kind == OperationKind.DELETE_RANGE && spaceKind == OperationKind.DELETE) {
-            spaceKind = kind;
-        }
+        hasPut |= !OperationKind.isDeletion(kind);
+        hasRangeDeletion |= kind == OperationKind.DELETE_RANGE;
         length = valueFrom + value.length;
         count++;
     }
@@ -253,7 +261,16 @@ final class BatchBuilder implements Batch {
     Mutation.Several finish() {
         synchronized (lock) {
             finished = true;
-            return new Mutation.Several(encoded, length, count, spaceKind, ids, this::checkBuckets);
+            return new Mutation.Several(
+                    encoded, length, count, spaceKind(), ids, this::checkBuckets);
         }
+    }
+
+    /** See {@link Mutation#spaceKind}. The caller holds the lock. */
+    private byte spaceKind() {
+        if (hasPut && !usesReserve) {
+            return OperationKind.PUT;
+        }
+        return hasRangeDeletion ? OperationKind.DELETE_RANGE : OperationKind.DELETE;
     }
 }

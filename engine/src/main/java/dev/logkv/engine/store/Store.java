@@ -253,6 +253,17 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     @Override
+    public long headroomBytes() {
+        checkOpen();
+        try {
+            return parts.headroom().query();
+        } catch (IOException e) {
+            checkOpen();
+            throw new LogKVException.Io("cannot determine the free disk space: " + e, e);
+        }
+    }
+
+    @Override
     public Latencies latencies() {
         checkOpen();
         return parts.measures().latencies();

@@ -32,6 +32,7 @@ import dev.logkv.engine.tree.CompactionContext;
 import dev.logkv.engine.tree.CompactionTask;
 import dev.logkv.engine.tree.DiskBudget;
 import dev.logkv.engine.tree.FlushTask;
+import dev.logkv.engine.tree.Headroom;
 import dev.logkv.engine.tree.LoadInstaller;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.version.Manifest;
@@ -234,6 +235,8 @@ final class StoreAssembly {
                         toSync,
                         syncMillis(options.syncInterval()),
                         finished::isHeld);
+        Headroom headroom =
+                new Headroom(diskBudget, state, supply::preparedBytes, scheduler, toMerge);
         CompactionContext context =
                 new CompactionContext(
                         directory,
@@ -244,6 +247,7 @@ final class StoreAssembly {
                         leaks,
                         throttle,
                         diskBudget,
+                        headroom,
                         spaceWait,
                         health,
                         scheduler,
@@ -295,6 +299,7 @@ final class StoreAssembly {
                         supply,
                         throttle,
                         spaceWait,
+                        headroom,
                         flush,
                         compaction,
                         finished,

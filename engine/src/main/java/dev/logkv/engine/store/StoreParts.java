@@ -18,6 +18,7 @@ import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Supervisor;
 import dev.logkv.engine.tree.CompactionTask;
 import dev.logkv.engine.tree.FlushTask;
+import dev.logkv.engine.tree.Headroom;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.write.ActiveSegment;
 import dev.logkv.engine.write.GroupCommit;
@@ -51,6 +52,7 @@ record StoreParts(
         SegmentSupply supply,
         Throttle throttle,
         SpaceWait spaceWait,
+        Headroom headroom,
         FlushTask flush,
         CompactionTask compaction,
         FinishedSegments finished,

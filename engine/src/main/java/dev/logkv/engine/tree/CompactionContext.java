@@ -32,6 +32,7 @@ public record CompactionContext(
         Leaks leaks,
         Throttle throttle,
         DiskBudget diskBudget,
+        Headroom headroom,
         SpaceWait spaceWait,
         Health health,
         Scheduler scheduler,

@@ -203,7 +203,7 @@ public final class CompactionTask implements Task {
                         tidy || wanted > 0 || isShort,
                         backlog == null ? ManualCompaction.NONE : backlog,
                         free,
-                        wanted,
+                        wanted > 0 ? wanted : context.headroom().wantedBytes(),
                         recentScans.count(
                                 version.log().number(),
                                 context.measures().scans().latency().count()));
@@ -224,7 +224,7 @@ public final class CompactionTask implements Task {
                         corrupt.segments(),
                         progress);
         try {
-            long next = runStep(step, input, asked, tidy);
+            long next = runStep(step, input, asked, tidy, wanted > 0);
             // Nothing wakes this task when a lost range is deleted.
             return corrupt.isEmpty() ? next : Math.min(next, IDLE_MILLIS);
         } catch (IOException e) {
@@ -236,7 +236,8 @@ public final class CompactionTask implements Task {
         }
     }
 
-    private long runStep(StepContext step, PickerInput input, long asked, boolean tidy)
+    private long runStep(
+            StepContext step, PickerInput input, long asked, boolean tidy, boolean isRefused)
             throws IOException {
         Version version = containment.forPicker(step.version());
         List<TableOfRun> hidden =
@@ -270,7 +271,10 @@ public final class CompactionTask implements Task {
         if ((nothing && asked > backlogRequest) || (stuck && install(containment.trim(step, 0)))) {
             return AT_ONCE;
         }
-        if (input.wantedBytes() > 0 && stuck) {
+        if (stuck && context.headroom().wantsFlush() && flushForSpace.getAsBoolean()) {
+            return SOON_MILLIS;
+        }
+        if (isRefused && stuck) {
             if (context.state().view().hasSealed() || flushForSpace.getAsBoolean()) {
                 return SOON_MILLIS;
             }

@@ -18,7 +18,7 @@ import java.io.IOException;
  * Divides the disk space between the log, flushes and compactions. It determines the size of the
  * next log segment, the size of tables, and how much space writers must leave free so that flushes
  * and compactions can always run and reclaim space. All of these derive from the current free space
- * and the store's size. Engine threads only.
+ * and the store's size. Thread-safe; methods that delete files are for engine threads only.
  */
 public final class DiskBudget implements SegmentSupply.Space {
 
@@ -65,6 +65,13 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /** Returns the disk budget: the store's size plus the free disk space. */
     private long bytes() throws IOException {
+        long own = storeBytes();
+        long free = directory.freeBytes();
+        return free > Long.MAX_VALUE - own ? Long.MAX_VALUE : free + own;
+    }
+
+    /** Returns the size of the store's tables and segments. */
+    long storeBytes() {
         Version version = tables.version();
         long own =
                 version.runs().stream()
@@ -76,8 +83,29 @@ public final class DiskBudget implements SegmentSupply.Space {
         for (Segment segment : state.view().segments()) {
             own += segment.capacity();
         }
+        return own;
+    }
+
+    /**
+     * Returns how many more bytes writers can append, or {@link Long#MAX_VALUE} if the disk has no
+     * size. The result is negative by the amount that is missing. One segment is subtracted,
+     * because space is allocated in whole segments. A segment from the reserve for deletions thus
+     * never makes the result positive: it is created only when a full one does not fit.
+     *
+     * @param unusedBytes the space that is already allocated to the log and not yet written
+     */
+    long balance(long unusedBytes) throws IOException {
         long free = directory.freeBytes();
-        return free > Long.MAX_VALUE - own ? Long.MAX_VALUE : free + own;
+        if (free == Long.MAX_VALUE) {
+            return free;
+        }
+        long segment = longestSegmentBytes();
+        return free - leftByWriters(segment) - segment + unusedBytes + finished.heldBytes();
+    }
+
+    /** Returns the length that segments reach under sustained writes. */
+    long longestSegmentBytes() throws IOException {
+        return sealedSegmentBytes(options.segmentBytes());
     }
 
     @Override

@@ -44,7 +44,8 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
 
     /**
      * Returns the operation kind that decides which reserved space this may use on a full disk: put
-     * if it has a put, otherwise range deletion if it has one, otherwise delete.
+     * if it has a put, otherwise range deletion if it has one, otherwise delete. The puts of a
+     * batch that {@linkplain dev.logkv.Batch#useDeletionReserve uses the reserve} do not count.
      */
     byte spaceKind();
 

@@ -425,11 +425,8 @@ public final class SegmentSupply implements Task {
     }
 
     /** Returns the size in bytes of the prepared segment plus the spare file kept for recycling. */
-    public long preparedBytes() {
-        long spare = finished.spareBytes(); // may be slow, so outside the lock that writers need
-        synchronized (this) {
-            return (ready == null ? 0 : ready.segment().capacity()) + spare;
-        }
+    public synchronized long preparedBytes() {
+        return (ready == null ? 0 : ready.segment().capacity()) + finished.spareBytes();
     }
 
     /** Fails the waiting request and all later ones. */

@@ -13,7 +13,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,13 +62,13 @@ public final class FinishedSegments {
     /** Held while a file is being deleted, so that {@link #makeRoom} can wait for the space. */
     private final Object deleting = new Object();
 
-    // Guarded by this.
+    // Guarded by this. The sizes are read without the monitor, which is held during I/O.
 
     /** The files that are kept for holds, by segment number. */
-    private final NavigableMap<Long, Finished> finished = new TreeMap<>();
+    private final NavigableMap<Long, Finished> finished = new ConcurrentSkipListMap<>();
 
     /** The file that is kept for recycling. */
-    private @Nullable Finished spare;
+    private volatile @Nullable Finished spare;
 
     private long spareSinceMillis;
 
@@ -323,8 +323,8 @@ public final class FinishedSegments {
         }
     }
 
-    /** Returns the total size of the segment files that are kept for holds. */
-    public synchronized long heldBytes() {
+    /** Returns the total size of the segment files that are kept for holds. Does not block. */
+    public long heldBytes() {
         return finished.values().stream().mapToLong(Finished::bytes).sum();
     }
 
@@ -333,9 +333,10 @@ public final class FinishedSegments {
         wantedBytes = bytes;
     }
 
-    /** Returns the size of the spare, or 0 if there is none. */
-    public synchronized long spareBytes() {
-        return spare == null ? 0 : spare.bytes();
+    /** Returns the size of the spare, or 0 if there is none. Does not block. */
+    public long spareBytes() {
+        Finished file = spare;
+        return file == null ? 0 : file.bytes();
     }
 
     /**
