@@ -484,9 +484,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      * larger than a log segment needs a little more than twice its size.
      *
      * <p>If the result is low, the call also starts flushes and compactions in the background, as a
-     * refused write would. A caller that withholds writes therefore only needs to keep polling. The
-     * call queries the free disk space and waits for nothing else, so it is cheap enough to make
-     * many times per second. It does not consider whether the store is read-only.
+     * refused write would. Writers are throttled while these run and little headroom is left. A
+     * caller that withholds writes therefore only needs to keep polling. The call queries the free
+     * disk space and waits for nothing else, so it is cheap enough to make many times per second.
+     * It does not consider whether the store is read-only.
      *
      * @return the bytes of log records, 0 if the disk is full, or {@link Long#MAX_VALUE} if the
      *     disk has no fixed size

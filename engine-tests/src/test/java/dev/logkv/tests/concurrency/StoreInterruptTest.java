@@ -100,6 +100,7 @@ class StoreInterruptTest {
                 assertFlagIsKept();
                 store.bucket("bucket-" + writer).put(key, key, Durability.SYNC);
                 store.stats();
+                assertThat(store.headroomBytes()).isPositive();
                 assertFlagIsKept();
                 readAll(store);
                 assertFlagIsKept();

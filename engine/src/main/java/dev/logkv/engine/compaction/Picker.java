@@ -388,11 +388,17 @@ public final class Picker {
     }
 
     private Plan relocate(Version version, Run bottom, PickerInput input) {
-        if (!input.idle() && input.backlog().segments().isEmpty()) {
+        Set<Long> due =
+                input.idle() || !input.backlog().segments().isEmpty()
+                        ? Relocation.toBound(version)
+                        : Set.of();
+        if (due.isEmpty() && input.wantedBytes() > 0) {
+            due = Relocation.forSpace(version, input.wantedBytes());
+        }
+        if (due.isEmpty()) {
             return new Plan.Nothing();
         }
-        Set<Long> emptied =
-                Relocation.within(input.freeBytes(), version, Relocation.toBound(version));
+        Set<Long> emptied = Relocation.within(input.freeBytes(), version, due);
         return bottom.tables().stream()
                 .filter(table -> Relocation.bytesIn(emptied, table) > 0)
                 .max(Comparator.comparingLong(table -> Relocation.bytesIn(emptied, table)))

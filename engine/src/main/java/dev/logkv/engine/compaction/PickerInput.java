@@ -9,7 +9,8 @@ package dev.logkv.engine.compaction;
  * @param idle whether to compact more eagerly, because the store is idle or disk space is low
  * @param backlog the scope of a manual compaction, which is compacted regardless of cost
  * @param freeBytes disk space available for tables
- * @param wantedBytes additional disk space that a blocked writer needs, or 0
+ * @param wantedBytes the reclaimed bytes that justify a compaction because disk space is short, or
+ *     0
  * @param scans estimated number of scans between two flushes
  */
 public record PickerInput(

@@ -1,6 +1,8 @@
 package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.log.RecordFormat;
+import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
  * <p>Relocation costs a segment's live bytes and reclaims its dead bytes, so the segments with the
  * lowest live fraction go first. A compaction into the bottom level rewrites its tables anyway, so
  * it also relocates the values that it meets in mostly dead segments. If that is not enough, tables
- * are rewritten just to empty segments; see {@link #toBound}.
+ * are rewritten just to empty segments; see {@link #toBound} and {@link #forSpace}.
  */
 final class Relocation {
 
@@ -40,6 +42,9 @@ final class Relocation {
 
     /** Space amplification at which emptying segments stops. */
     private static final double GOAL = 1.2;
+
+    /** When disk space is wanted, a segment is emptied if this fraction of it can be reclaimed. */
+    private static final double RECLAIMABLE_MIN = 0.05;
 
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
     private static final int SPACE_PART = 2;
@@ -109,6 +114,29 @@ final class Relocation {
             files -= segment.fileBytes() - segment.liveBytes();
         }
         return Set.copyOf(emptied);
+    }
+
+    /**
+     * Returns the segments to empty when disk space is wanted, or none if they would not reclaim
+     * that much.
+     */
+    static Set<Long> forSpace(Version version, long wantedBytes) {
+        List<SegmentMeta> wasteful =
+                version.segments().stream()
+                        .filter(
+                                segment ->
+                                        reclaimable(segment)
+                                                >= RECLAIMABLE_MIN * segment.fileBytes())
+                        .toList();
+        return wasteful.stream().mapToLong(Relocation::reclaimable).sum() < wantedBytes
+                ? Set.of()
+                : wasteful.stream().map(SegmentMeta::id).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the bytes that relocation saves: none for a segment that it has just written. */
+    private static long reclaimable(SegmentMeta segment) {
+        long framing = SegmentHeader.BYTES + segment.liveCount() * RecordFormat.HEADER_BYTES;
+        return segment.fileBytes() - segment.liveBytes() - framing;
     }
 
     private static double livePart(SegmentMeta segment) {

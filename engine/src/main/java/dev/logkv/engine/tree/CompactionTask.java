@@ -97,8 +97,8 @@ public final class CompactionTask implements Task {
      *     the milliseconds since the last write; returns the milliseconds until its next call, like
      *     a task
      * @param flushForSpace requests a flush; called when a writer lacks disk space and nothing is
-     *     left to compact, or when a flush would clear a corrupt file or reclaim a deleted range;
-     *     returns true if space may be freed soon
+     *     left to compact, when the {@link Headroom} is low, or when a flush would clear a corrupt
+     *     file or reclaim a deleted range; returns true if space may be freed soon
      */
     public CompactionTask(
             CompactionContext context,
@@ -167,7 +167,10 @@ public final class CompactionTask implements Task {
 
     private long stepOrContain() throws IOException {
         try {
-            return step();
+            boolean isFlushNear = context.headroom().wantsFlush() && flushForSpace.getAsBoolean();
+            long next = step();
+            context.throttle().setSpaceDebt(next == AT_ONCE ? context.headroom().debt() : 0);
+            return isFlushNear ? Math.min(next, SOON_MILLIS) : next;
         } catch (LogKVException.Corruption cause) {
             if (containment.contain(cause)) {
                 return AT_ONCE;
@@ -203,7 +206,7 @@ public final class CompactionTask implements Task {
                         tidy || wanted > 0 || isShort,
                         backlog == null ? ManualCompaction.NONE : backlog,
                         free,
-                        wanted > 0 ? wanted : context.headroom().wantedBytes(),
+                        leastWanted(wanted, context.headroom().wantedBytes()),
                         recentScans.count(
                                 version.log().number(),
                                 context.measures().scans().latency().count()));
@@ -234,6 +237,11 @@ public final class CompactionTask implements Task {
             }
             throw e;
         }
+    }
+
+    /** Returns the smaller of two demands for disk space, of which 0 means none. */
+    private static long leastWanted(long first, long second) {
+        return first == 0 || second == 0 ? first + second : Math.min(first, second);
     }
 
     private long runStep(
@@ -270,9 +278,6 @@ public final class CompactionTask implements Task {
         }
         if ((nothing && asked > backlogRequest) || (stuck && install(containment.trim(step, 0)))) {
             return AT_ONCE;
-        }
-        if (stuck && context.headroom().wantsFlush() && flushForSpace.getAsBoolean()) {
-            return SOON_MILLIS;
         }
         if (isRefused && stuck) {
             if (context.state().view().hasSealed() || flushForSpace.getAsBoolean()) {
@@ -314,6 +319,7 @@ public final class CompactionTask implements Task {
                                 step.progress());
         if (outcome != null) {
             install(outcome);
+            context.headroom().executed(plan);
             backlog = backlog == null ? null : backlog.after(plan, outcome);
             event.ended(CompactionContext.bytes(outcome), outcome.tables().size());
         }

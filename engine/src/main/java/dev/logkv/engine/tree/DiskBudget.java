@@ -3,6 +3,7 @@ package dev.logkv.engine.tree;
 import dev.logkv.Options;
 import dev.logkv.engine.compaction.HiddenTables;
 import dev.logkv.engine.compaction.StepSpace;
+import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.log.Segment;
@@ -13,6 +14,7 @@ import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.SegmentSupply;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the disk space between the log, flushes and compactions. It determines the size of the
@@ -31,12 +33,20 @@ public final class DiskBudget implements SegmentSupply.Space {
     /** Disk space counts as low if writes would be refused within this many more segments. */
     private static final int SHORT_SEGMENTS = 4;
 
+    /** The sizes that derive from a version, cached because they take time for each table. */
+    private record Sizes(Version version, long tableBytes, long valueBytes, long editBytes) {}
+
+    /** The space that is reserved for compactions, cached likewise. */
+    private record Reserve(Version version, TreeShape shape, long bytes) {}
+
     private final Directory directory;
     private final Options options;
     private final TableSet tables;
     private final ReadState state;
     private final TreeTools tools;
     private final FinishedSegments finished;
+    private volatile @Nullable Sizes sizes;
+    private volatile @Nullable Reserve reserve;
 
     /**
      * @param tools the tools with their configured sizes, before they are fitted to the disk
@@ -72,18 +82,48 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /** Returns the size of the store's tables and segments. */
     long storeBytes() {
-        Version version = tables.version();
-        long own =
-                version.runs().stream()
-                                .flatMap(run -> run.tables().stream())
-                                .mapToLong(table -> table.properties().fileBytes())
-                                .sum()
-                        + version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum()
-                        + finished.heldBytes();
+        Sizes current = sizes();
+        long own = current.tableBytes() + current.valueBytes() + finished.heldBytes();
         for (Segment segment : state.view().segments()) {
             own += segment.capacity();
         }
         return own;
+    }
+
+    /** Returns the size of the store's tables. */
+    long tableBytes() {
+        return sizes().tableBytes();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // comparing the contents would cost what the cache saves
+    private Sizes sizes() {
+        Version version = tables.version();
+        Sizes cached = sizes;
+        if (cached == null || cached.version() != version) {
+            cached =
+                    new Sizes(
+                            version,
+                            version.runs().stream()
+                                    .flatMap(run -> run.tables().stream())
+                                    .mapToLong(table -> table.properties().fileBytes())
+                                    .sum(),
+                            version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum(),
+                            tables.editBytesMax());
+            sizes = cached;
+        }
+        return cached;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // as in sizes()
+    private long reservedForCompactions() throws IOException {
+        Version version = tables.version();
+        TreeShape shape = tools().shape();
+        Reserve cached = reserve;
+        if (cached == null || cached.version() != version || !cached.shape().equals(shape)) {
+            cached = new Reserve(version, shape, new StepSpace(shape).reserved(version));
+            reserve = cached;
+        }
+        return cached.bytes();
     }
 
     /**
@@ -96,8 +136,8 @@ public final class DiskBudget implements SegmentSupply.Space {
      */
     long balance(long unusedBytes) throws IOException {
         long free = directory.freeBytes();
-        if (free == Long.MAX_VALUE) {
-            return free;
+        if (directory.deviceBytes() == Long.MAX_VALUE) {
+            return Long.MAX_VALUE;
         }
         long segment = longestSegmentBytes();
         return free - leftByWriters(segment) - segment + unusedBytes + finished.heldBytes();
@@ -136,8 +176,7 @@ public final class DiskBudget implements SegmentSupply.Space {
      */
     @Override
     public long leftByDeletions(long capacity) throws IOException {
-        return leftByRangeDeletions(capacity)
-                + new StepSpace(tools().shape()).reserved(tables.version());
+        return leftByRangeDeletions(capacity) + reservedForCompactions();
     }
 
     /**
@@ -164,7 +203,7 @@ public final class DiskBudget implements SegmentSupply.Space {
     }
 
     private long flushBytes(long usedBytes) {
-        return usedBytes + usedBytes / 4 + tables.editBytesMax();
+        return usedBytes + usedBytes / 4 + sizes().editBytes();
     }
 
     /**

@@ -44,8 +44,17 @@ public final class Throttle {
      */
     private static final long LAG_NANOS = 200_000_000;
 
-    /** The longest pause. Including wake-up latency, it keeps a write under 20 ms. */
+    /**
+     * The longest pause. Including wake-up latency, it keeps a write under 20 ms, unless a large
+     * one pays for space debt.
+     */
     private static final long PAUSE_NANOS_MAX = 8_000_000;
+
+    /**
+     * The pause for space debt grows with the size of a write, up to this size. Large batches would
+     * otherwise fill the disk almost unthrottled.
+     */
+    private static final long CHARGED_BYTES_MAX = 1 << 20;
 
     /**
      * Memtables cause no debt up to the memory budget divided by this, and a debt of 1 at twice
@@ -74,6 +83,7 @@ public final class Throttle {
     private int loadStalls;
 
     private volatile double debt;
+    private volatile double spaceDebt;
 
     /**
      * Completes when the stall ends; null if there is none. Writers check this before {@link
@@ -82,6 +92,9 @@ public final class Throttle {
     volatile @Nullable CompletableFuture<@Nullable Void> stopped;
 
     private final AtomicLong pausedNanos = new AtomicLong();
+
+    /** The bytes that had been appended to the log at the last {@link #pace}. */
+    private final AtomicLong pacedBytes = new AtomicLong();
 
     /**
      * Creates the throttle of one store.
@@ -129,6 +142,11 @@ public final class Throttle {
         if (released != null) {
             released.complete(null);
         }
+    }
+
+    /** Sets the debt for a disk that fills while compactions are still reclaiming space. */
+    public void setSpaceDebt(double spaceDebt) {
+        this.spaceDebt = spaceDebt;
     }
 
     /**
@@ -238,14 +256,19 @@ public final class Throttle {
      * #PACE_BYTES} bytes, with no lock held.
      *
      * @param lag see {@link SegmentSupply#lag}
+     * @param appendedBytes the total bytes appended to the log
      */
-    void pace(double lag) {
+    void pace(double lag, long appendedBytes) {
+        long bytes =
+                Math.min(appendedBytes - pacedBytes.getAndSet(appendedBytes), CHARGED_BYTES_MAX);
+        double forSpace = spaceDebt * spaceDebt * PAUSE_NANOS * bytes / PACE_BYTES;
         double forDebt = debt * debt * PAUSE_NANOS;
         double forSegment = lag * LAG_NANOS;
         double owed = Math.max(forDebt, forSegment);
-        if (owed > 0) {
-            long nanos = Math.min((long) owed, PAUSE_NANOS_MAX);
-            try (Stall _ = measures.stall(forDebt < forSegment ? Cause.SEGMENT : Cause.BACKLOG)) {
+        if (owed > 0 || forSpace > 0) {
+            long nanos = Math.max(Math.min((long) owed, PAUSE_NANOS_MAX), (long) forSpace);
+            boolean isForSegment = Math.max(forDebt, forSpace) < forSegment;
+            try (Stall _ = measures.stall(isForSegment ? Cause.SEGMENT : Cause.BACKLOG)) {
                 scheduler.pause(nanos);
             }
             pausedNanos.addAndGet(nanos);
@@ -253,7 +276,7 @@ public final class Throttle {
     }
 
     public double debt() {
-        return debt;
+        return Math.max(debt, spaceDebt);
     }
 
     /** Returns the total time that writers have been throttled, in nanoseconds. */

@@ -231,7 +231,7 @@ public final class WritePath {
     /** Throttles a writer that outpaces the background work. Call it without the write lock. */
     void pace(double filled) {
         if (filled > 0) {
-            throttle.pace(supply.lag(filled));
+            throttle.pace(supply.lag(filled), log.appendedBytes());
         }
     }
 
