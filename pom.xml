@@ -40,6 +40,7 @@
         <module>testkit</module>
         <module>engine-tests</module>
         <module>lz4</module>
+        <module>server</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>
         <module>integrations/jcache</module>
@@ -66,6 +67,7 @@
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.13.0</lz4.version>
+        <netty.version>4.2.21.Final</netty.version>
         <junit.version>6.1.3</junit.version>
         <lincheck.version>3.7</lincheck.version>
         <jfuse.version>0.7.3</jfuse.version>
@@ -118,6 +120,11 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-lz4</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-server</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.logkv</groupId>
+        <artifactId>logkv-parent</artifactId>
+        <version>${revision}</version>
+    </parent>
+
+    <artifactId>logkv-server</artifactId>
+    <name>LogKV server</name>
+    <description>Serves a LogKV store to Redis clients.</description>
+
+    <dependencies>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-handler</artifactId>
+            <version>${netty.version}</version>
+        </dependency>
+    </dependencies>
+</project>

@@ -1,0 +1,40 @@
+package dev.logkv.server;
+
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.control.ConnectionCommands;
+import dev.logkv.server.control.PubSubCommands;
+import dev.logkv.server.control.TransactionCommands;
+import dev.logkv.server.data.BitCommands;
+import dev.logkv.server.data.BucketCommands;
+import dev.logkv.server.data.DatabaseCommands;
+import dev.logkv.server.data.ExpiryCommands;
+import dev.logkv.server.data.KeyCommands;
+import dev.logkv.server.data.StringCommands;
+import dev.logkv.server.executor.Executor;
+
+/** The list of all groups of commands. */
+final class Commands {
+    private Commands() {}
+
+    /** Fills an executor's command table. The manual lists the commands in this order. */
+    static void declare(Executor executor) {
+        CommandTable table = executor.commands();
+        ConnectionCommands.declare(executor);
+
+        DatabaseCommands.declare(table);
+        KeyCommands.declare(table);
+        ExpiryCommands.declare(table);
+        StringCommands.declare(table);
+        BitCommands.declare(table);
+
+        // hashes and sets
+
+        // lists
+
+        // sorted sets
+
+        TransactionCommands.declare(executor);
+        PubSubCommands.declare(executor);
+        BucketCommands.declare(table);
+    }
+}

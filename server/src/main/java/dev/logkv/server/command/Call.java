@@ -1,0 +1,229 @@
+package dev.logkv.server.command;
+
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One execution of a command. The handler reads its arguments, works on the keyspace and writes
+ * exactly one reply. If it throws {@link CommandException}, its writes, events and partial reply
+ * are undone, so it need not validate before it writes. Argument 0 is the command's name.
+ */
+public final class Call {
+
+    /**
+     * A request to wait until one of some keys has a type.
+     *
+     * @param timeoutMillis 0 to wait forever
+     */
+    public record Wait(List<Key> keys, Type type, long timeoutMillis) {}
+
+    private final Command command;
+    private final byte[][] arguments;
+    private final Caller caller;
+    private final Keyspace keyspace;
+    private final ReplyBuffer reply;
+    private final @Nullable Key readyKey;
+    private @Nullable Wait wait;
+
+    /**
+     * Creates a call.
+     *
+     * @param readyKey the key that has ended the command's wait, or null on its first execution
+     */
+    public Call(
+            Command command,
+            byte[][] arguments,
+            Caller caller,
+            Keyspace keyspace,
+            ReplyBuffer reply,
+            @Nullable Key readyKey) {
+        this.command = command;
+        this.arguments = arguments;
+        this.caller = caller;
+        this.keyspace = keyspace;
+        this.reply = reply;
+        this.readyKey = readyKey;
+    }
+
+    public Command command() {
+        return command;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public ReplyBuffer reply() {
+        return reply;
+    }
+
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /** Returns the caller's selected database. */
+    public Database database() {
+        return keyspace.database(caller.database());
+    }
+
+    /** Returns the time of the round, in epoch milliseconds. */
+    public long now() {
+        return keyspace.now();
+    }
+
+    /** Looks up the key that an argument names. */
+    public Item item(int index) {
+        return database().item(arguments[index]);
+    }
+
+    /** Looks up the key that an argument names, and fails if it exists with another type. */
+    public Item item(int index, Type type) {
+        return database().item(arguments[index], type);
+    }
+
+    /** Returns the number of arguments, including the name. */
+    public int count() {
+        return arguments.length;
+    }
+
+    /** Returns the whole request, which the caller must not modify. */
+    public byte[][] request() {
+        return arguments;
+    }
+
+    /** Returns an argument, or fails with a syntax error if the request ends before it. */
+    public byte[] argument(int index) {
+        if (index >= arguments.length) {
+            throw CommandException.syntax();
+        }
+        return arguments[index];
+    }
+
+    /** Returns the arguments from an index on. */
+    public List<byte[]> arguments(int from) {
+        return arguments(from, arguments.length);
+    }
+
+    public List<byte[]> arguments(int from, int to) {
+        return Arrays.asList(arguments).subList(from, to);
+    }
+
+    /** Returns an argument in upper case, for comparison with keywords. */
+    public String keyword(int index) {
+        return Text.excerpt(argument(index)).toUpperCase(Locale.ROOT);
+    }
+
+    public long integer(int index) {
+        return Numbers.parseInteger(argument(index), Numbers.NOT_AN_INTEGER);
+    }
+
+    /**
+     * Parses an integer, and fails with one reply if it is malformed or outside inclusive bounds.
+     */
+    public long integer(int index, long min, long max, String error) {
+        long value = Numbers.parseInteger(argument(index), error);
+        if (value < min || value > max) {
+            throw new CommandException(error);
+        }
+        return value;
+    }
+
+    /** Parses a count, which may be zero. */
+    public long nonNegative(int index) {
+        return integer(index, 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
+    }
+
+    public double real(int index) {
+        return Numbers.parseDouble(argument(index), Numbers.NOT_A_FLOAT);
+    }
+
+    /** Parses the number of a database. */
+    public Database database(int index, String malformed) {
+        long number = Numbers.parseInteger(argument(index), malformed);
+        if (number != (int) number) {
+            throw new CommandException(
+                    malformed.equals(Numbers.NOT_AN_INTEGER)
+                            ? "ERR value is out of range, value must between -2147483648 and 2147483647"
+                            : malformed);
+        }
+        if (number < 0 || number >= Keyspace.DATABASES) {
+            throw new CommandException("ERR DB index is out of range");
+        }
+        return keyspace.database((int) number);
+    }
+
+    /** Parses the timeout of a blocking command, which is in seconds, into milliseconds. */
+    public long timeoutMillis(int index) {
+        double millis =
+                Math.ceil(
+                        1000
+                                * Numbers.parseDouble(
+                                        argument(index),
+                                        "ERR timeout is not a float or out of range"));
+        if (millis < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        if (millis >= (double) (Long.MAX_VALUE - now())) {
+            throw new CommandException("ERR timeout is out of range");
+        }
+        return (long) millis;
+    }
+
+    /**
+     * Counts heap memory that the handler is about to retain until it returns, and fails past the
+     * limit. Arguments, writes and the reply are counted already.
+     */
+    public void reserve(long bytes) {
+        keyspace.overlay().reserve(bytes);
+    }
+
+    /** Returns the first of some keys that exists, or null. Fails if it has another type. */
+    public @Nullable Item firstExisting(List<byte[]> names, Type type) {
+        for (byte[] name : names) {
+            Item item = database().item(name, type);
+            if (item.exists()) {
+                return item;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The blocking form of {@link #firstExisting}. If this returns null, the handler writes the
+     * reply for a caller that cannot wait, as in a transaction. Any other caller does not get that
+     * reply: the handler runs again once a key is ready, or the wait ends with a null array.
+     */
+    public @Nullable Item awaitFirst(List<byte[]> names, Type type, long timeoutMillis) {
+        Item item = firstExisting(readyKey == null ? names : List.of(readyKey.name()), type);
+        if (item == null) {
+            wait =
+                    new Wait(
+                            names.stream().map(name -> new Key(caller.database(), name)).toList(),
+                            type,
+                            timeoutMillis);
+        }
+        return item;
+    }
+
+    /** Returns what {@link #awaitFirst} wants to wait for, or null. */
+    public @Nullable Wait requestedWait() {
+        return wait;
+    }
+
+    /** Runs an action after the outermost command, unless the command is undone. */
+    public void defer(Runnable action) {
+        keyspace.events().add(new KeyEvent.Deferred(action));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.logkv.server.command;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** A row of the {@link CommandTable}. It is immutable once the table is complete. */
+public final class Command {
+    private final int index;
+    private final String name;
+    private final int arity;
+    private final String syntax;
+    private final Group group;
+    private final Scope scope;
+    private final Consumer<Call> handler;
+    private final EnumSet<Flag> flags = EnumSet.noneOf(Flag.class);
+    private final Map<String, Command> subcommands = new LinkedHashMap<>();
+    private KeyPositions keys = KeyPositions.NONE;
+
+    Command(
+            int index,
+            String name,
+            int arity,
+            String syntax,
+            Group group,
+            Scope scope,
+            Consumer<Call> handler) {
+        this.index = index;
+        this.name = name;
+        this.arity = arity;
+        this.syntax = syntax;
+        this.group = group;
+        this.scope = scope;
+        this.handler = handler;
+    }
+
+    /** Declares flags. */
+    public Command with(Flag... more) {
+        flags.addAll(List.of(more));
+        return this;
+    }
+
+    /** Declares which arguments are keys. */
+    public Command with(KeyPositions positions) {
+        keys = positions;
+        return this;
+    }
+
+    /** Returns the position in {@link CommandTable#all}. */
+    public int index() {
+        return index;
+    }
+
+    /** Returns the name in lower case; for a subcommand, such as {@code client|list}. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the number of arguments including the name; if negative, the negated minimum. */
+    public int arity() {
+        return arity;
+    }
+
+    /** Returns the arguments after the name, in the notation of Redis's documentation. */
+    public String syntax() {
+        return syntax;
+    }
+
+    /** Returns the name in upper case, followed by the syntax. */
+    public String usage() {
+        return (name.toUpperCase(Locale.ROOT).replace('|', ' ') + " " + syntax).strip();
+    }
+
+    public Group group() {
+        return group;
+    }
+
+    public Scope scope() {
+        return scope;
+    }
+
+    public boolean has(Flag flag) {
+        return flags.contains(flag);
+    }
+
+    public KeyPositions keys() {
+        return keys;
+    }
+
+    public Collection<Command> subcommands() {
+        return Collections.unmodifiableCollection(subcommands.values());
+    }
+
+    public void run(Call call) {
+        handler.accept(call);
+    }
+
+    Map<String, Command> subcommandsByName() {
+        return subcommands;
+    }
+}

@@ -1,0 +1,18 @@
+package dev.logkv.server.command;
+
+/** The subject of a command, as in Redis's documentation. */
+public enum Group {
+    CONNECTION,
+    SERVER,
+    GENERIC,
+    STRING,
+    BITMAP,
+    HASH,
+    LIST,
+    SET,
+    SORTED_SET,
+    TRANSACTIONS,
+    PUBSUB,
+    /** The {@code KV.*} commands. */
+    BUCKET
+}

@@ -1,0 +1,86 @@
+package dev.logkv.server.command;
+
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Glob;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
+import java.math.BigInteger;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The arguments that {@code SCAN}, {@code HSCAN}, {@code SSCAN} and {@code ZSCAN} share.
+ *
+ * @param count how many entries to read
+ * @param pattern null to match everything
+ * @param type the label of the wanted type in upper case, or null for any
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable String type) {
+    private static final int DEFAULT_COUNT = 10;
+    private static final Pattern CURSOR = Pattern.compile("[+-]?\\d{1,40}");
+
+    /** Parses a cursor, an unsigned 64-bit number. Valid ones are below 2^53. */
+    public static long cursor(Call call, int index) {
+        String text = Text.excerpt(call.argument(index));
+        if (text.isEmpty()) {
+            return 0;
+        }
+        if (!CURSOR.matcher(text).matches() || new BigInteger(text).abs().bitLength() > Long.SIZE) {
+            throw new CommandException("ERR invalid cursor");
+        }
+        return new BigInteger(text).longValue();
+    }
+
+    /** Parses the options from an index on. */
+    public static ScanOptions parse(Call call, int from, boolean allowsType) {
+        long count = DEFAULT_COUNT;
+        byte[] pattern = null;
+        String type = null;
+        for (int i = from; i < call.count(); i += 2) {
+            String option = call.keyword(i);
+            if (option.equals("COUNT")) {
+                count = call.integer(i + 1);
+            } else if (option.equals("MATCH")) {
+                pattern = call.argument(i + 1);
+            } else if (option.equals("TYPE") && allowsType) {
+                type = call.keyword(i + 1);
+            } else {
+                throw CommandException.syntax();
+            }
+            if (count < 1) {
+                throw CommandException.syntax();
+            }
+        }
+        return new ScanOptions(count, pattern, type);
+    }
+
+    /**
+     * Writes a page: the next cursor and an array.
+     *
+     * @param page passes each element of the array to its argument, and returns the next cursor
+     */
+    public static void replyPage(ReplyBuffer reply, ToLongFunction<Consumer<byte[]>> page) {
+        int start = reply.position();
+        long[] count = {0};
+        long next =
+                page.applyAsLong(
+                        element -> {
+                            reply.bulk(element);
+                            count[0]++;
+                        });
+        reply.insert(
+                start,
+                () -> {
+                    reply.array(2);
+                    reply.bulk(Long.toString(next));
+                    reply.array(count[0]);
+                });
+    }
+
+    public boolean matches(byte[] name) {
+        return pattern == null || Glob.matches(pattern, name);
+    }
+}

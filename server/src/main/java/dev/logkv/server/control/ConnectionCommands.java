@@ -1,0 +1,155 @@
+package dev.logkv.server.control;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.executor.Client;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.Password;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Bytes;
+import java.util.Arrays;
+import java.util.List;
+
+/** The commands that set up, test and end a connection. */
+public final class ConnectionCommands {
+
+    /** The release of Redis whose replies the server reproduces. Clients choose features by it. */
+    static final String REDIS_VERSION = "7.0.15";
+
+    private static final byte[] DEFAULT_USER = Text.bytes("default");
+
+    private final Executor executor;
+
+    private ConnectionCommands(Executor executor) {
+        this.executor = executor;
+    }
+
+    public static void declare(Executor executor) {
+        var commands = new ConnectionCommands(executor);
+        CommandTable.Declarations group = executor.commands().group(Group.CONNECTION);
+        group.connection(
+                        "hello",
+                        -1,
+                        "[protover [AUTH username password] [SETNAME clientname]]",
+                        commands::hello)
+                .with(Flag.NO_AUTH, Flag.SECRET, Flag.NETWORK_ONLY);
+        group.connection("auth", -2, "[username] password", commands::auth)
+                .with(Flag.NO_AUTH, Flag.SECRET);
+        group.connection("select", 2, "index", ConnectionCommands::select);
+        group.connection("ping", -1, "[message]", commands::ping).with(Flag.WHILE_SUBSCRIBED);
+        group.connection("echo", 2, "message", call -> call.reply().bulk(call.argument(1)));
+        group.connection("reset", 1, "", commands::reset)
+                .with(Flag.NO_AUTH, Flag.NOT_QUEUED, Flag.WHILE_SUBSCRIBED);
+        group.connection("quit", -1, "", ConnectionCommands::quit)
+                .with(Flag.NO_AUTH, Flag.NOT_QUEUED, Flag.WHILE_SUBSCRIBED);
+    }
+
+    private void hello(Call call) {
+        Client client = Client.of(call);
+        long version =
+                call.count() == 1
+                        ? (client.isResp3() ? 3 : 2)
+                        : Numbers.parseInteger(
+                                call.argument(1),
+                                "ERR Protocol version is not an integer or out of range");
+        if (version < 2 || version > 3) {
+            throw new CommandException("NOPROTO unsupported protocol version");
+        }
+        byte[] name = null;
+        for (int i = 2; i < call.count(); i += 2) {
+            if (call.keyword(i).equals("AUTH") && i + 2 < call.count()) {
+                authenticate(client, call.argument(i + 1), call.argument(i + 2));
+                i++;
+            } else if (call.keyword(i).equals("SETNAME") && i + 1 < call.count()) {
+                name = call.argument(i + 1);
+            } else {
+                throw new CommandException(
+                        "ERR Syntax error in HELLO option '"
+                                + Text.excerpt(call.argument(i))
+                                + "'");
+            }
+        }
+        if (!client.isAuthenticated()) {
+            throw new CommandException(
+                    "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time");
+        }
+        if (name != null) {
+            client.setName(name);
+        }
+        client.setResp3(version == 3);
+        ReplyBuffer reply = call.reply();
+        reply.setResp3(version == 3);
+        reply.map(7);
+        List.of("server", "redis", "version", REDIS_VERSION, "proto").forEach(reply::bulk);
+        reply.integer(version);
+        reply.bulk("id");
+        reply.integer(client.id());
+        List.of("mode", "standalone", "role", "master", "modules").forEach(reply::bulk);
+        reply.array(0);
+    }
+
+    private void auth(Call call) {
+        if (call.count() > 3) {
+            throw CommandException.syntax();
+        }
+        if (call.count() == 2 && executor.password() == null) {
+            throw new CommandException(
+                    "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?");
+        }
+        authenticate(
+                Client.of(call),
+                call.count() == 2 ? DEFAULT_USER : call.argument(1),
+                call.argument(call.count() - 1));
+        call.reply().ok();
+    }
+
+    private void authenticate(Client client, byte[] user, byte[] attempt) {
+        Password password = executor.password();
+        boolean matches = password == null || password.matches(attempt);
+        if (!matches || !Arrays.equals(user, DEFAULT_USER)) {
+            throw new CommandException(
+                    "WRONGPASS invalid username-password pair or user is disabled.");
+        }
+        client.setAuthenticated(true);
+    }
+
+    private static void select(Call call) {
+        Client.of(call).select(call.database(1, Numbers.NOT_AN_INTEGER).index());
+        call.reply().ok();
+    }
+
+    private void ping(Call call) {
+        if (call.count() > 2) {
+            throw CommandException.wrongArity("ping");
+        }
+        byte[] message = call.count() == 2 ? call.argument(1) : null;
+        if (!call.reply().isResp3() && executor.pubSub().isSubscribed(Client.of(call))) {
+            call.reply()
+                    .bulks(List.of(Text.bytes("pong"), message == null ? Bytes.EMPTY : message));
+        } else if (message == null) {
+            call.reply().status("PONG");
+        } else {
+            call.reply().bulk(message);
+        }
+    }
+
+    private void reset(Call call) {
+        Client client = Client.of(call);
+        executor.resetSession(client);
+        client.select(0);
+        client.setResp3(false);
+        client.setName(Bytes.EMPTY);
+        client.setAuthenticated(executor.password() == null || client.transport().isInProcess());
+        call.reply().status("RESET");
+    }
+
+    private static void quit(Call call) {
+        Client.of(call).quit();
+        call.reply().ok();
+    }
+}

@@ -1,0 +1,102 @@
+package dev.logkv.server.data;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.ScanOptions;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Glob;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.Set;
+
+/** The commands on a whole database. */
+public final class DatabaseCommands {
+    private DatabaseCommands() {}
+
+    public static void declare(CommandTable table) {
+        CommandTable.Declarations group = table.group(Group.GENERIC);
+        group.read(
+                        "scan",
+                        -2,
+                        "cursor [MATCH pattern] [COUNT count] [TYPE type]",
+                        DatabaseCommands::scan)
+                .with(KeyPositions.NONE);
+        group.read("keys", 2, "pattern", DatabaseCommands::keys).with(KeyPositions.NONE);
+        group.read("randomkey", 1, "", call -> call.reply().bulk(call.database().randomKey()))
+                .with(KeyPositions.NONE);
+        group = table.group(Group.SERVER);
+        group.read("dbsize", 1, "", call -> call.reply().integer(call.database().counts().keys()))
+                .with(KeyPositions.NONE);
+        group.write(
+                        "flushdb",
+                        -1,
+                        "[ASYNC | SYNC]",
+                        call -> flush(call, call.database().index(), 1))
+                .with(KeyPositions.NONE);
+        group.write("flushall", -1, "[ASYNC | SYNC]", call -> flush(call, 0, Keyspace.DATABASES))
+                .with(KeyPositions.NONE);
+        group.write("swapdb", 3, "index1 index2", DatabaseCommands::swap).with(KeyPositions.NONE);
+    }
+
+    private static void scan(Call call) {
+        long cursor = ScanOptions.cursor(call, 1);
+        ScanOptions options = ScanOptions.parse(call, 2, true);
+        ScanOptions.replyPage(
+                call.reply(),
+                page ->
+                        call.database()
+                                .scan(
+                                        cursor,
+                                        options.count(),
+                                        item -> {
+                                            if (options.matches(item.name())
+                                                    && (options.type() == null
+                                                            || options.type()
+                                                                    .equals(item.type().name()))) {
+                                                page.accept(item.name());
+                                            }
+                                        }));
+    }
+
+    private static void keys(Call call) {
+        ReplyBuffer reply = call.reply();
+        int start = reply.position();
+        long[] count = {0};
+        call.database()
+                .scan(
+                        0,
+                        Long.MAX_VALUE,
+                        item -> {
+                            if (Glob.matches(call.argument(1), item.name())) {
+                                reply.bulk(item.name());
+                                count[0]++;
+                            }
+                        });
+        reply.insert(start, () -> reply.array(count[0]));
+    }
+
+    private static void flush(Call call, int first, int count) {
+        if (call.count() > 2
+                || (call.count() == 2 && !Set.of("ASYNC", "SYNC").contains(call.keyword(1)))) {
+            throw CommandException.syntax();
+        }
+        for (int index = first; index < first + count; index++) {
+            call.keyspace().database(index).flush();
+        }
+        call.reply().ok();
+    }
+
+    private static void swap(Call call) {
+        String firstInvalid = "ERR invalid first DB index";
+        String secondInvalid = "ERR invalid second DB index";
+        call.integer(1, Integer.MIN_VALUE, Integer.MAX_VALUE, firstInvalid);
+        int second = call.database(2, secondInvalid).index();
+        int first = call.database(1, firstInvalid).index();
+        if (first != second) {
+            call.keyspace().swap(first, second);
+        }
+        call.reply().ok();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.logkv.server.executor;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The clients that wait for keys, in the order in which they started to wait. */
+public final class BlockedClients {
+
+    /** A blocked request. The timer is null if it waits forever. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Blocked(
+            Command command, byte[][] request, Call.Wait condition, @Nullable Future<?> timer) {}
+
+    /** A client that can be served from a key. */
+    record Resumption(Client client, Blocked blocked, Key key) {}
+
+    private final Executor executor;
+    private final Outbox outbox;
+    private final Map<Client, Blocked> byClient = new HashMap<>();
+    private final Map<Key, LinkedHashSet<Client>> byKey = new HashMap<>();
+
+    /** The keys with waiting clients that have changed, oldest change first. */
+    private final LinkedHashSet<Key> changed = new LinkedHashSet<>();
+
+    BlockedClients(Executor executor, Outbox outbox) {
+        this.executor = executor;
+        this.outbox = outbox;
+    }
+
+    public int count() {
+        return byClient.size();
+    }
+
+    public boolean contains(Client client) {
+        return !byClient.isEmpty() && byClient.containsKey(client);
+    }
+
+    /** Ends a client's wait with a reply, after the current command. Returns whether it waited. */
+    public boolean interrupt(Client client, Consumer<ReplyBuffer> reply) {
+        if (!remove(client)) {
+            return false;
+        }
+        executor.submit(
+                () -> {
+                    outbox.reply(client, reply);
+                    executor.wake(client);
+                });
+        return true;
+    }
+
+    void block(Client client, Call call, Call.Wait condition) {
+        byte[][] request = call.request();
+        Future<?> timer =
+                condition.timeoutMillis() == 0
+                        ? null
+                        : executor.schedule(
+                                () -> interrupt(client, ReplyBuffer::nilArray),
+                                condition.timeoutMillis());
+        byClient.put(client, new Blocked(call.command(), request, condition, timer));
+        for (Key key : condition.keys()) {
+            byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
+            client.register(key.name(), 1);
+        }
+    }
+
+    /** Ends a client's wait without a reply. Returns whether it waited. */
+    boolean remove(Client client) {
+        Blocked blocked = byClient.remove(client);
+        if (blocked == null) {
+            return false;
+        }
+        if (blocked.timer() != null) {
+            blocked.timer().cancel(false);
+        }
+        for (Key key : blocked.condition().keys()) {
+            client.register(key.name(), -1);
+            byKey.computeIfPresent(
+                    key,
+                    (_, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
+        }
+        return true;
+    }
+
+    void modified(Key key) {
+        if (!byKey.isEmpty() && byKey.containsKey(key)) {
+            changed.add(key);
+        }
+    }
+
+    void replaced(int database) {
+        byKey.keySet().stream().filter(key -> key.database() == database).forEach(changed::add);
+    }
+
+    boolean hasChangedKeys() {
+        return !changed.isEmpty();
+    }
+
+    /** Ends the wait of the next client that can be served and returns it, or returns null. */
+    @Nullable Resumption next(Function<Key, Type> typeOf) {
+        while (!changed.isEmpty()) {
+            Key key = changed.getFirst();
+            Set<Client> waiting = byKey.get(key);
+            Type type = waiting == null ? Type.NONE : typeOf.apply(key);
+            if (waiting != null && type != Type.NONE) {
+                for (Client client : waiting) {
+                    Blocked blocked = Objects.requireNonNull(byClient.get(client));
+                    if (blocked.condition().type() == type) {
+                        remove(client);
+                        return new Resumption(client, blocked, key);
+                    }
+                }
+            }
+            changed.remove(key);
+        }
+        return null;
+    }
+}

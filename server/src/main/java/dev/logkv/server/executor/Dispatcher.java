@@ -1,0 +1,231 @@
+package dev.logkv.server.executor;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.storage.Committer;
+import dev.logkv.server.storage.Overlay;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one request: checks it, queues it in a transaction or calls its handler in a savepoint, and
+ * then handles its events.
+ */
+public final class Dispatcher {
+    private final Executor executor;
+    private final Keyspace keyspace;
+    private final Overlay overlay;
+    private final Committer committer;
+    private final Outbox outbox;
+    private final Failures failures;
+
+    /** Whether the round has writes other than the deletion of expired keys. */
+    private boolean roundHasWrites;
+
+    Dispatcher(Executor executor, Committer committer, Outbox outbox, Failures failures) {
+        this.executor = executor;
+        this.keyspace = executor.keyspace();
+        this.overlay = keyspace.overlay();
+        this.committer = committer;
+        this.outbox = outbox;
+        this.failures = failures;
+    }
+
+    /**
+     * Runs a command inside the current one. An ordinary error undoes only the inner command and
+     * becomes its reply. A blocking command does not wait.
+     *
+     * @throws CommandException if the error must undo the outer command too
+     */
+    public void runNested(Client client, Command command, byte[][] request) {
+        ReplyBuffer reply = outbox.replies();
+        int from = reply.position();
+        try {
+            invoke(new Call(command, request, client, keyspace, reply, null));
+        } catch (CommandException e) {
+            if (e.abortsTransaction()) {
+                throw e;
+            }
+            reply.truncate(from);
+            reply.error(e.reply());
+        }
+    }
+
+    void beginRound() {
+        roundHasWrites = false;
+    }
+
+    void dispatch(Client client, byte[][] request) {
+        Transaction transaction = client.transaction();
+        Command command = null;
+        try {
+            command = executor.commands().find(request);
+            check(client, command, request);
+        } catch (CommandException e) {
+            reject(client, command, e.reply());
+            return;
+        }
+        if (transaction != null && !command.has(Flag.NOT_QUEUED)) {
+            transaction.add(command, request);
+            outbox.reply(client, reply -> reply.status("QUEUED"));
+        } else {
+            runOutermost(client, command, request, null);
+        }
+    }
+
+    /** Serves the next blocked client whose key is ready. Returns false if there is none. */
+    boolean resumeBlocked() {
+        BlockedClients.Resumption next = executor.blocked().next(this::typeOf);
+        if (next != null) {
+            runOutermost(
+                    next.client(), next.blocked().command(), next.blocked().request(), next.key());
+            executor.wake(next.client());
+        }
+        return next != null;
+    }
+
+    /** Runs work of the server's own like a command. A failure undoes it and is logged. */
+    void runInternal(Runnable work) {
+        overlay.begin();
+        try {
+            work.run();
+            overlay.release();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            overlay.rollBack();
+            keyspace.events().clear();
+            failures.ofCommand(e);
+        }
+        outbox.setDependent(true);
+        handleEvents();
+    }
+
+    private void check(Client client, Command command, byte[][] request) {
+        CommandTable.checkArity(command, request);
+        if (!client.isAuthenticated() && !command.has(Flag.NO_AUTH)) {
+            throw new CommandException("NOAUTH Authentication required.");
+        }
+        if (command.has(Flag.NETWORK_ONLY) && client.transport.isInProcess()) {
+            throw new CommandException("ERR '" + command.name() + "' needs a network connection");
+        }
+        if (!client.isResp3()
+                && !command.has(Flag.WHILE_SUBSCRIBED)
+                && executor.pubSub().isSubscribed(client)) {
+            throw new CommandException(
+                    "ERR Can't execute '"
+                            + command.name()
+                            + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+    }
+
+    private void reject(Client client, @Nullable Command command, String error) {
+        Transaction transaction = client.transaction();
+        if (command != null && command.name().equals("exec")) {
+            client.setTransaction(null);
+            executor.watches().unwatch(client);
+            outbox.reply(
+                    client,
+                    reply ->
+                            reply.error(
+                                    "EXECABORT Transaction discarded because of: "
+                                            + error.replaceFirst("^ERR ", "")));
+            return;
+        }
+        if (transaction != null) {
+            transaction.fail();
+        }
+        outbox.reply(client, reply -> reply.error(error));
+    }
+
+    private void runOutermost(
+            Client client, Command command, byte[][] request, @Nullable Key readyKey) {
+        ReplyBuffer reply = outbox.replies();
+        int from = outbox.begin(client);
+        long accesses = overlay.accesses();
+        var call = new Call(command, request, client, keyspace, reply, readyKey);
+        Call.Wait wait = null;
+        try {
+            invoke(call);
+            wait = call.requestedWait();
+        } catch (CommandException e) {
+            reply.truncate(from);
+            reply.error(e.reply());
+        }
+        outbox.setDependent(roundHasWrites && overlay.accesses() != accesses);
+        if (wait == null) {
+            outbox.end(client, from);
+        } else {
+            reply.truncate(from);
+            executor.blocked().block(client, call, wait);
+        }
+        handleEvents();
+    }
+
+    private void invoke(Call call) {
+        Command command = call.command();
+        List<KeyEvent> events = keyspace.events();
+        int eventCount = events.size();
+        long writes = overlay.writes();
+        overlay.begin();
+        keyspace.countLookups(command.has(Flag.READONLY));
+        try {
+            command.run(call);
+            if (overlay.writes() != writes) {
+                afterWrites(command);
+            }
+            overlay.release();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            overlay.rollBack();
+            events.subList(eventCount, events.size()).clear();
+            throw failures.ofCommand(e);
+        } finally {
+            keyspace.countLookups(false);
+        }
+    }
+
+    private void afterWrites(Command command) {
+        if (command.has(Flag.GROWS)) {
+            if (!committer.hasRoomFor(overlay.bytes())) {
+                throw Failures.diskFull();
+            }
+            overlay.markGrowing();
+        }
+        roundHasWrites |= command.has(Flag.WRITE);
+    }
+
+    private void handleEvents() {
+        List<KeyEvent> events = keyspace.events();
+        for (int i = 0; i < events.size(); i++) {
+            switch (events.get(i)) {
+                case KeyEvent.Modified(Key key) -> {
+                    executor.watches().modified(key);
+                    executor.blocked().modified(key);
+                }
+                case KeyEvent.Replaced(int database) -> {
+                    executor.watches().replaced(database, key -> typeOf(key) != Type.NONE);
+                    executor.blocked().replaced(database);
+                }
+                case KeyEvent.Notification notification -> executor.pubSub().notify(notification);
+                case KeyEvent.Deferred(Runnable action) -> action.run();
+            }
+        }
+        events.clear();
+    }
+
+    /** Returns the type of a key without changing anything. A key that cannot be read has none. */
+    private Type typeOf(Key key) {
+        try {
+            return keyspace.database(key.database()).typeOf(key.name());
+        } catch (RuntimeException e) {
+            failures.ofCommand(e);
+            return Type.NONE;
+        }
+    }
+}

@@ -1,0 +1,419 @@
+package dev.logkv.server.executor;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.resp.ProtocolException;
+import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.storage.Committer;
+import dev.logkv.server.storage.Overlay;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs all requests that have arrived as one <i>round</i>, commits the round's writes as one batch,
+ * and only then sends its replies. One round is in progress at a time, so commands are serial, and
+ * concurrent clients share a commit and its fsync. All methods must be called on the event loop.
+ */
+public final class Executor {
+
+    // A round ends after the command that reaches one of these bounds.
+    private static final int ROUND_COMMANDS_MAX = 1024;
+    private static final long ROUND_BYTES_MAX = 1 << 20;
+    private static final long ROUND_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** A client with more requests yields to the others after this many. */
+    private static final int TURN_COMMANDS_MAX = 64;
+
+    /** Input is not read while a client that can run has this much of it queued. */
+    private static final long QUEUED_INPUT_BYTES_MAX = 128 << 10;
+
+    /** A client may be paused once it has left this much output unread. */
+    private static final long PAUSE_OUTPUT_BYTES = 256 << 10;
+
+    private final ScheduledExecutorService loop;
+    private final Committer committer;
+    private final Limits limits;
+    private final @Nullable Password password;
+    private final WallClock clock;
+    private final long roundBytesMax;
+    private final Keyspace keyspace;
+    private final CommandTable commands = new CommandTable();
+    private final Failures failures = new Failures();
+    private final Watches watches = new Watches();
+    private final Clients clients;
+    private final Outbox outbox;
+    private final PubSub pubSub;
+    private final BlockedClients blocked;
+    private final Dispatcher dispatcher;
+    private final ExpirySweep sweep;
+
+    private final ArrayDeque<Client> ready = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
+    private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+    private long lastClientId;
+
+    /** Whether a round is scheduled, running or being committed. */
+    private boolean busy;
+
+    private boolean stopping;
+    private boolean sweepDue;
+    private boolean lastRoundSwept;
+    private int roundCommands;
+    private long roundStartNanos;
+
+    /**
+     * Opens the keyspace of a store. The caller then fills the {@linkplain #commands command table}
+     * and calls {@link #start}. These steps may run on any one thread.
+     *
+     * @param password null if clients need none
+     * @throws IllegalStateException if the store's reserved buckets hold other data
+     */
+    public Executor(
+            LogKV store,
+            Committer committer,
+            ScheduledExecutorService loop,
+            InstantSource time,
+            Limits limits,
+            @Nullable Password password) {
+        this.loop = loop;
+        this.committer = committer;
+        this.limits = limits;
+        this.password = password;
+        this.clock = new WallClock(time);
+        // A command may start in an almost full round, and the two must fit into one commit.
+        this.roundBytesMax =
+                Math.min(
+                        ROUND_BYTES_MAX,
+                        Math.min(committer.bytesMax(), limits.commandBytesMax()) / 4);
+        var overlay =
+                new Overlay(
+                        store,
+                        Math.min(limits.commandBytesMax(), committer.bytesMax() - roundBytesMax));
+        this.keyspace = new Keyspace(overlay, new SplittableRandom());
+        this.clients = new Clients(limits, this::end);
+        this.outbox = new Outbox(clients, limits.commandBytesMax());
+        this.pubSub = new PubSub(outbox);
+        this.blocked = new BlockedClients(this, outbox);
+        this.dispatcher = new Dispatcher(this, committer, outbox, failures);
+        this.sweep = new ExpirySweep(keyspace, roundBytesMax);
+    }
+
+    /** Commits the layout marker of a new keyspace, and starts the expiry sweep. */
+    public void start() {
+        try {
+            committer.commit(keyspace.overlay().drain()).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+        var _ =
+                loop.scheduleWithFixedDelay(
+                        () -> {
+                            sweepDue = true;
+                            scheduleRound();
+                        },
+                        ExpirySweep.INTERVAL_MILLIS,
+                        ExpirySweep.INTERVAL_MILLIS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Registers a connection. If it cannot be served, it gets an error and is closed. */
+    public Client connect(Transport transport) {
+        var client =
+                new Client(
+                        ++lastClientId,
+                        this,
+                        transport,
+                        new RequestParser(limits.bulkBytesMax()),
+                        password == null || transport.isInProcess());
+        if (stopping || (clients.count() >= limits.clientsMax() && !transport.isInProcess())) {
+            byte[] error =
+                    Outbox.encodeError(
+                            stopping
+                                    ? "ERR the server is stopping"
+                                    : "ERR max number of clients reached");
+            client.ended = true;
+            client.closing = true;
+            transport.write(error, 0, error.length);
+            transport.close();
+        } else {
+            clients.add(client);
+        }
+        return client;
+    }
+
+    /**
+     * Runs no further requests. The result completes when the last round has been committed and its
+     * replies have been passed to the transports. Any thread may call this.
+     */
+    public CompletableFuture<@Nullable Void> stop() {
+        loop.execute(
+                () -> {
+                    stopping = true;
+                    scheduleRound();
+                });
+        return stopped;
+    }
+
+    public CommandTable commands() {
+        return commands;
+    }
+
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    public Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    public Clients clients() {
+        return clients;
+    }
+
+    public Watches watches() {
+        return watches;
+    }
+
+    public PubSub pubSub() {
+        return pubSub;
+    }
+
+    public BlockedClients blocked() {
+        return blocked;
+    }
+
+    public Limits limits() {
+        return limits;
+    }
+
+    public @Nullable Password password() {
+        return password;
+    }
+
+    /** Releases a client's transaction, watched keys and subscriptions. */
+    public void resetSession(Client client) {
+        client.setTransaction(null);
+        watches.unwatch(client);
+        pubSub.unsubscribeAll(client);
+    }
+
+    /** Runs a job between two commands, before any further request. It may use the outbox. */
+    void submit(Runnable job) {
+        jobs.add(job);
+        scheduleRound();
+    }
+
+    Future<?> schedule(Runnable task, long delayMillis) {
+        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    void received(Client client, byte[] input) {
+        if (!client.ended) {
+            client.parser.append(input);
+            limitInput(client);
+            wake(client);
+        }
+    }
+
+    void sent(Client client, long bytes) {
+        boolean wasPaused = isPaused(client);
+        clients.sent(client, bytes);
+        if (wasPaused) {
+            wake(client);
+        }
+    }
+
+    void closed(Client client) {
+        clients.remove(client);
+    }
+
+    /** Lets a client run its next request, if it has one and may run. */
+    void wake(Client client) {
+        if (client.inputEnded && blocked.remove(client)) {
+            // The peer has probably gone, and an element that was popped for it would be lost.
+            disconnect(client, null);
+        }
+        boolean canRun = !client.ended && !blocked.contains(client) && !isPaused(client);
+        if (canRun && !client.ready) {
+            client.ready = true;
+            ready.add(client);
+            scheduleRound();
+        }
+        // A client that cannot run is still read, up to its limit, to notice when it disconnects.
+        boolean reading = !canRun || client.parser.queuedBytes() < QUEUED_INPUT_BYTES_MAX;
+        if (reading != client.reading) {
+            client.reading = reading;
+            client.transport.setReading(reading);
+        }
+    }
+
+    /**
+     * A client that does not read its replies is paused. Some send a whole pipeline before they
+     * read, so a client continues while its queued input takes more memory than its output.
+     */
+    private static boolean isPaused(Client client) {
+        return client.unreadBytes > PAUSE_OUTPUT_BYTES
+                && client.unreadBytes > client.parser.queuedBytes();
+    }
+
+    private void scheduleRound() {
+        if (!busy) {
+            busy = true;
+            loop.execute(this::runRound);
+        }
+    }
+
+    private void runRound() {
+        roundCommands = 0;
+        roundStartNanos = System.nanoTime();
+        keyspace.beginRound(clock.read(roundStartNanos));
+        dispatcher.beginRound();
+        lastRoundSwept = sweepDue && !lastRoundSwept;
+        try {
+            if (lastRoundSwept) {
+                sweepDue = sweep.run(dispatcher);
+            } else {
+                runRequests();
+            }
+        } catch (RuntimeException | Error e) {
+            failures.ofCommand(e);
+        }
+        CompletableFuture<@Nullable Void> commit = committer.commit(keyspace.overlay().drain());
+        var _ =
+                commit.isDone()
+                        ? commit.whenComplete((_, failure) -> endRound(failure))
+                        : commit.whenCompleteAsync((_, failure) -> endRound(failure), loop);
+    }
+
+    private void runRequests() {
+        runPendingWork();
+        while (!stopping && !ready.isEmpty() && hasRoom()) {
+            runTurn(ready.remove());
+        }
+    }
+
+    /** Runs what must precede any further request. */
+    private void runPendingWork() {
+        while (!jobs.isEmpty()) {
+            jobs.remove().run();
+        }
+        while (blocked.hasChangedKeys() && hasRoom() && dispatcher.resumeBlocked()) {
+            roundCommands++;
+        }
+    }
+
+    private void runTurn(Client client) {
+        boolean mayHaveMore = true;
+        for (int i = 0; i < TURN_COMMANDS_MAX && mayHaveMore && hasRoom(); i++) {
+            mayHaveMore = !client.ended && !blocked.contains(client) && runNext(client);
+            runPendingWork();
+        }
+        client.ready = false;
+        limitInput(client);
+        if (mayHaveMore || !client.reading || (client.inputEnded && blocked.contains(client))) {
+            wake(client);
+        }
+    }
+
+    /** Runs a client's next request. Returns false if it has none. */
+    private boolean runNext(Client client) {
+        try {
+            byte[][] request = client.parser.next(client.isAuthenticated());
+            if (request == null) {
+                if (client.inputEnded) {
+                    disconnect(client, null);
+                }
+                return false;
+            }
+            roundCommands++;
+            dispatcher.dispatch(client, request);
+            if (client.isQuitting()) {
+                disconnect(client, null);
+            }
+        } catch (ProtocolException e) {
+            disconnect(client, e.reply());
+        } catch (RuntimeException | OutOfMemoryError e) {
+            disconnect(client, failures.ofCommand(e).reply());
+        }
+        return true;
+    }
+
+    private boolean hasRoom() {
+        if (roundCommands % 8 == 7 && System.nanoTime() - roundStartNanos >= ROUND_NANOS_MAX) {
+            roundCommands = ROUND_COMMANDS_MAX;
+        }
+        return roundCommands < ROUND_COMMANDS_MAX
+                && keyspace.overlay().bytes() < roundBytesMax
+                && outbox.bytes() < roundBytesMax;
+    }
+
+    private void endRound(@Nullable Throwable failure) {
+        try {
+            outbox.send(failure == null ? null : failures.ofCommit(failure));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Some client has lost a reply, and would take the next one for it.
+            failures.ofCommand(e);
+            clients.all().forEach(clients::kill);
+        }
+        sweepDue &= failure == null;
+        busy =
+                !stopping
+                        && (sweepDue
+                                || !ready.isEmpty()
+                                || !jobs.isEmpty()
+                                || blocked.hasChangedKeys());
+        if (busy) {
+            // Unlike execute, this lets the event loop poll its sockets first.
+            var _ = loop.schedule(this::runRound, 0, TimeUnit.NANOSECONDS);
+        } else if (stopping) {
+            clients.all().stream()
+                    .filter(client -> client.transport.isInProcess())
+                    .forEach(clients::kill);
+            stopped.complete(null);
+        }
+    }
+
+    private void limitInput(Client client) {
+        for (Client victim = clients.countInput(client);
+                victim != null;
+                victim = clients.countInput(client)) {
+            disconnect(
+                    victim,
+                    String.format(
+                            Locale.ROOT,
+                            "OOM this connection holds %,d bytes of requests, queued commands and subscriptions; the limits are %,d per client and %,d in total",
+                            victim.inputBytes,
+                            limits.commandBytesMax(),
+                            limits.totalBytesMax()));
+        }
+    }
+
+    /** Closes a connection after its pending replies and a final error, if one is given. */
+    private void disconnect(Client client, @Nullable String error) {
+        end(client);
+        submit(
+                () -> {
+                    if (error != null) {
+                        outbox.reply(client, reply -> reply.error(error));
+                    }
+                    outbox.close(client);
+                });
+    }
+
+    private void end(Client client) {
+        client.ended = true;
+        client.parser.clear();
+        blocked.remove(client);
+        resetSession(client);
+        clients.countInput(client);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.logkv.server.executor;
+
+import dev.logkv.LogKVException;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Text;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/** Translates failures of the store and of the server into error replies, and logs them. */
+final class Failures {
+    private static final System.Logger LOG = System.getLogger(Failures.class.getName());
+
+    /** A failure that repeats for every request is logged only this often. */
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Map<Class<?>, Long> loggedNanos = new HashMap<>();
+
+    static CommandException diskFull() {
+        return CommandException.abort(
+                "DISKFULL the disk is full, so commands that add data are refused; reads and deletes still work");
+    }
+
+    /** Returns the error for a command that has thrown. */
+    CommandException ofCommand(Throwable failure) {
+        if (failure instanceof CommandException reply) {
+            return reply;
+        }
+        return CommandException.abort(describe(failure));
+    }
+
+    /** Returns the error reply for a commit that has failed. */
+    String ofCommit(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure;
+        return describe(cause)
+                + (cause instanceof LogKVException.Io
+                        ? "; the write may or may not have been stored"
+                        : "");
+    }
+
+    private String describe(Throwable failure) {
+        String reply =
+                switch (failure) {
+                    case LogKVException.OutOfSpace e -> "DISKFULL " + e.getMessage();
+                    case LogKVException.Corruption e -> "CORRUPT " + e.getMessage();
+                    case LogKVException.ReadOnly e -> "MISCONF " + e.getMessage();
+                    case LogKVException e -> "IOERR " + e.getMessage();
+                    case OutOfMemoryError _ ->
+                            "OOM the server's heap is exhausted; nothing was changed";
+                    default -> "ERR internal error: " + failure;
+                };
+        long now = System.nanoTime();
+        Long last = loggedNanos.get(failure.getClass());
+        if (last == null || now - last >= LOG_INTERVAL_NANOS) {
+            loggedNanos.put(failure.getClass(), now);
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    reply,
+                    failure instanceof LogKVException ? null : failure);
+        }
+        return Text.utf8(reply);
+    }
+}

@@ -1,0 +1,83 @@
+package dev.logkv.server.executor;
+
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Key;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The keys that clients watch, and whether they have changed since. */
+public final class Watches {
+
+    private static final class Watcher {
+        /** Each watched key, and whether it existed when it was watched. */
+        final Map<Key, Boolean> keys = new HashMap<>();
+
+        long earliestDeadline = Long.MAX_VALUE;
+        boolean dirty;
+    }
+
+    private final Map<Client, Watcher> byClient = new HashMap<>();
+    private final Map<Key, Set<Watcher>> byKey = new HashMap<>();
+
+    Watches() {}
+
+    /**
+     * Watches a key.
+     *
+     * @param deadline the key's deadline, whose passing also counts as a change
+     */
+    public void watch(Client client, Key key, boolean exists, long deadline) {
+        Watcher watcher = byClient.computeIfAbsent(client, _ -> new Watcher());
+        if (watcher.keys.putIfAbsent(key, exists) == null) {
+            byKey.computeIfAbsent(key, _ -> new HashSet<>(2)).add(watcher);
+            client.register(key.name(), 1);
+            if (deadline != Item.NO_DEADLINE) {
+                watcher.earliestDeadline = Math.min(watcher.earliestDeadline, deadline);
+            }
+        }
+    }
+
+    /** Returns whether a key that a client watches has changed or expired. */
+    public boolean isDirty(Client client, long now) {
+        Watcher watcher = byClient.get(client);
+        return watcher != null && (watcher.dirty || watcher.earliestDeadline < now);
+    }
+
+    public void unwatch(Client client) {
+        Watcher watcher = byClient.remove(client);
+        if (watcher == null) {
+            return;
+        }
+        for (Key key : watcher.keys.keySet()) {
+            client.register(key.name(), -1);
+            byKey.computeIfPresent(
+                    key,
+                    (_, watchers) ->
+                            watchers.remove(watcher) && watchers.isEmpty() ? null : watchers);
+        }
+    }
+
+    void modified(Key key) {
+        Set<Watcher> watchers = byKey.isEmpty() ? null : byKey.get(key);
+        if (watchers != null) {
+            watchers.forEach(watcher -> watcher.dirty = true);
+        }
+    }
+
+    /** A flush or a swap changes the keys that existed before it or exist after it. */
+    void replaced(int database, Predicate<Key> exists) {
+        byKey.forEach(
+                (key, watchers) -> {
+                    if (key.database() == database) {
+                        boolean existsNow = exists.test(key);
+                        watchers.forEach(
+                                watcher ->
+                                        watcher.dirty |=
+                                                existsNow || watcher.keys.getOrDefault(key, false));
+                    }
+                });
+    }
+}

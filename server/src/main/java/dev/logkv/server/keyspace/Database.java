@@ -1,0 +1,237 @@
+package dev.logkv.server.keyspace;
+
+import dev.logkv.Range;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Scan;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One numbered database. Its keys are stored in the order of their <i>position</i>, the hash slot
+ * followed by a keyed hash, which is also the cursor of {@code SCAN}. Not thread-safe.
+ */
+public final class Database {
+
+    /**
+     * The number of keys, and of those with a deadline. Both include expired keys until deletion.
+     */
+    public record Counts(long keys, long expiring) {}
+
+    /** The partition and the position, which precede the name in an entry's key. */
+    static final int KEY_PREFIX_BYTES = Long.BYTES;
+
+    private static final int HASH_BITS = Keyspace.CURSOR_BITS - Slots.BITS;
+    private static final long POSITIONS = 1L << Keyspace.CURSOR_BITS;
+    private static final byte[] COUNTS_PREFIX = Text.bytes("counts");
+
+    /** {@link #randomKey} chooses among this many neighbors, which evens out the gaps. */
+    private static final int RANDOM_NEIGHBORS = 16;
+
+    private final Keyspace keyspace;
+    private final int index;
+
+    Database(Keyspace keyspace, int index) {
+        this.keyspace = keyspace;
+        this.index = index;
+    }
+
+    /** Looks up a key, which need not exist. A key that has expired is deleted. */
+    public Item item(byte[] name) {
+        Item item = read(name);
+        item.deleteIfExpired();
+        keyspace.lookedUp(item);
+        return item;
+    }
+
+    /** Looks up a key like {@link #item(byte[])}, and fails the command if it has another type. */
+    public Item item(byte[] name, Type type) {
+        Item item = item(name);
+        if (item.exists() && item.type() != type) {
+            throw CommandException.wrongType();
+        }
+        return item;
+    }
+
+    /** Returns the type of a key without deleting it if it has expired. */
+    public Type typeOf(byte[] name) {
+        Item item = read(name);
+        return item.hasExpired() ? Type.NONE : item.type();
+    }
+
+    /**
+     * Visits the live keys from a cursor on. Keys with equal positions are visited together.
+     * Expired keys are skipped, not deleted, so that a scan of any length fits into one round.
+     *
+     * @param count how many entries to read
+     * @return the cursor to continue with, or 0 at the end
+     */
+    public long scan(long cursor, long count, Consumer<Item> visitor) {
+        if (cursor < 0 || cursor >= POSITIONS) {
+            return 0;
+        }
+        try (Scan scan = scanFrom(cursor)) {
+            long previous = cursor;
+            for (long read = 0; scan.next(); read++) {
+                long position = positionOf(scan.key());
+                if (read >= count && position != previous) {
+                    return position;
+                }
+                previous = position;
+                Item item = Item.ofEntry(this, scan.key(), scan.value());
+                if (!item.hasExpired()) {
+                    visitor.accept(item);
+                }
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Returns the name of a live key, or null if there is none. The choice is not quite uniform.
+     */
+    public byte @Nullable [] randomKey() {
+        RandomGenerator random = keyspace.random();
+        long start = random.nextLong(POSITIONS);
+        try (Scan scan = scanFrom(start)) {
+            // Keys with a hash tag crowd into one slot, so choose again within the slot found.
+            long slot = scan.next() ? positionOf(scan.key()) >>> HASH_BITS : firstSlot();
+            start = slot << HASH_BITS | random.nextLong(1L << HASH_BITS);
+        }
+        var names = new TreeSet<byte[]>(Arrays::compareUnsigned);
+        int wraps = 0;
+        for (long cursor = start;
+                wraps < 2 && names.size() < RANDOM_NEIGHBORS;
+                wraps += cursor == 0 ? 1 : 0) {
+            cursor = scan(cursor, RANDOM_NEIGHBORS - names.size(), item -> names.add(item.name()));
+        }
+        return names.isEmpty() ? null : List.copyOf(names).get(random.nextInt(names.size()));
+    }
+
+    public Counts counts() {
+        byte[] stored = bucket(Layout.STATE).get(countsKey());
+        if (stored == null) {
+            return new Counts(0, 0);
+        }
+        ByteBuffer fields = ByteBuffer.wrap(stored);
+        return new Counts(fields.getLong(), fields.getLong());
+    }
+
+    /** Deletes all keys, in a time that does not depend on their number. */
+    public void flush() {
+        if (counts().keys() > 0) {
+            for (String name : List.of(Layout.KEYS, Layout.ELEMENTS, Layout.EXPIRY)) {
+                bucket(name).deleteRange(partitionRange());
+            }
+            bucket(Layout.STATE).delete(countsKey());
+        }
+        keyspace.events().add(new KeyEvent.Replaced(index));
+    }
+
+    /** Deletes expired keys, oldest first, for as long as a condition holds. */
+    public void sweep(BooleanSupplier proceed) {
+        if (counts().expiring() == 0) {
+            return;
+        }
+        byte[] partition = {keyspace.partition(index)};
+        Range due = Range.of(partition, Bytes.concat(partition, Bytes.ofLong(keyspace.now())));
+        try (Scan scan = bucket(Layout.EXPIRY).scan(due, 1 + Long.BYTES)) {
+            while (scan.next() && proceed.getAsBoolean()) {
+                byte[] entryKey = Bytes.concat(partition, scan.key());
+                byte[] entry =
+                        Objects.requireNonNull(
+                                bucket(Layout.KEYS).get(entryKey),
+                                "the expiry index names a missing key");
+                Item.ofEntry(this, entryKey, entry).deleteIfExpired();
+            }
+        }
+    }
+
+    public int index() {
+        return index;
+    }
+
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /** Updates the counts and the expiry index for a key that was created, changed or deleted. */
+    void reindex(byte[] entryKey, int moreKeys, long oldDeadline, long newDeadline) {
+        int moreExpiring = 0;
+        if (oldDeadline != newDeadline && oldDeadline != Item.NO_DEADLINE) {
+            bucket(Layout.EXPIRY).delete(expiryKey(entryKey, oldDeadline));
+            moreExpiring--;
+        }
+        if (oldDeadline != newDeadline && newDeadline != Item.NO_DEADLINE) {
+            bucket(Layout.EXPIRY).put(expiryKey(entryKey, newDeadline), Bytes.EMPTY);
+            moreExpiring++;
+        }
+        if (moreKeys != 0 || moreExpiring != 0) {
+            Counts counts = counts();
+            bucket(Layout.STATE)
+                    .put(
+                            countsKey(),
+                            ByteBuffer.allocate(2 * Long.BYTES)
+                                    .putLong(counts.keys() + moreKeys)
+                                    .putLong(counts.expiring() + moreExpiring)
+                                    .array());
+        }
+    }
+
+    BucketView bucket(String name) {
+        return keyspace.overlay().bucket(name);
+    }
+
+    private Item read(byte[] name) {
+        long position = (long) Slots.of(name) << HASH_BITS | keyspace.hash(name) >>> Slots.BITS;
+        byte[] entryKey = entryKey(position, Names.stored(name));
+        return new Item(this, name, entryKey, bucket(Layout.KEYS).get(entryKey));
+    }
+
+    private long firstSlot() {
+        try (Scan scan = scanFrom(0)) {
+            return scan.next() ? positionOf(scan.key()) >>> HASH_BITS : 0;
+        }
+    }
+
+    private Scan scanFrom(long position) {
+        return bucket(Layout.KEYS)
+                .scan(Range.of(entryKey(position, Bytes.EMPTY), partitionRange().to()));
+    }
+
+    private Range partitionRange() {
+        return Range.prefix(new byte[] {keyspace.partition(index)});
+    }
+
+    private byte[] entryKey(long position, byte[] storedName) {
+        return ByteBuffer.allocate(KEY_PREFIX_BYTES + storedName.length)
+                .putLong((long) keyspace.partition(index) << 56 | position)
+                .put(storedName)
+                .array();
+    }
+
+    private static long positionOf(byte[] entryKey) {
+        return ByteBuffer.wrap(entryKey).getLong() & (POSITIONS - 1);
+    }
+
+    private static byte[] expiryKey(byte[] entryKey, long deadline) {
+        return ByteBuffer.allocate(Long.BYTES + entryKey.length)
+                .put(entryKey[0])
+                .putLong(deadline)
+                .put(entryKey, 1, entryKey.length - 1)
+                .array();
+    }
+
+    private byte[] countsKey() {
+        return Bytes.concat(COUNTS_PREFIX, new byte[] {keyspace.partition(index)});
+    }
+}

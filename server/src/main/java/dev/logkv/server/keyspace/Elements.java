@@ -1,0 +1,81 @@
+package dev.logkv.server.keyspace;
+
+import dev.logkv.Range;
+import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Scan;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of one large value: an ordered key space of its own, stored under the value's id.
+ * Arrays are shared as in {@link BucketView}. Not thread-safe.
+ */
+public final class Elements {
+
+    /** More entries are removed with a range tombstone, which every later read must search. */
+    private static final int POINT_DELETES_MAX = 32;
+
+    private final BucketView bucket;
+    private final byte[] prefix;
+
+    Elements(BucketView bucket, long id) {
+        this.bucket = bucket;
+        this.prefix = Bytes.ofLong(id);
+    }
+
+    public byte @Nullable [] get(byte[] key) {
+        return bucket.get(Bytes.concat(prefix, key));
+    }
+
+    public void put(byte[] key, byte[] value) {
+        bucket.put(Bytes.concat(prefix, key), value);
+    }
+
+    public void delete(byte[] key) {
+        bucket.delete(Bytes.concat(prefix, key));
+    }
+
+    /** Deletes a range, in a time that does not depend on its size. */
+    public void deleteRange(Range range) {
+        Range absolute = absolute(range);
+        var keys = new ArrayList<byte[]>();
+        try (Scan scan = bucket.scan(absolute)) {
+            while (keys.size() <= POINT_DELETES_MAX && scan.next()) {
+                keys.add(scan.key());
+            }
+        }
+        if (keys.size() > POINT_DELETES_MAX) {
+            bucket.deleteRange(absolute);
+        } else {
+            keys.forEach(bucket::delete);
+        }
+    }
+
+    /** Opens a scan in the range's direction. The caller must close it. */
+    public Scan scan(Range range) {
+        return bucket.scan(absolute(range), prefix.length);
+    }
+
+    void clear() {
+        deleteRange(Range.all());
+    }
+
+    void copyTo(Elements target) {
+        try (Scan scan = scan(Range.all())) {
+            while (scan.next()) {
+                target.put(scan.key(), scan.value());
+            }
+        }
+    }
+
+    private Range absolute(Range range) {
+        byte[] from = range.from();
+        byte[] to = range.to();
+        Range absolute =
+                Range.of(
+                        from == null ? prefix : Bytes.concat(prefix, from),
+                        to == null ? Range.prefix(prefix).to() : Bytes.concat(prefix, to));
+        return range.isReversed() ? absolute.reversed() : absolute;
+    }
+}

@@ -1,0 +1,274 @@
+package dev.logkv.server.keyspace;
+
+import dev.logkv.server.storage.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key and its metadata entry, as a mutable handle for one command. The key need not exist.
+ * Changes to the handle reach the overlay with {@link #save}; those to its {@link Elements} at
+ * once. A command that may name a key twice must not use a handle after it has saved another one
+ * for the same key. Not thread-safe.
+ *
+ * <p>The entry has a type, a deadline, a size and a <i>body</i>, which only the type interprets. A
+ * small value is inline in the body. A large one has elements, and the body may describe them.
+ */
+public final class Item {
+    public static final long NO_DEADLINE = -1;
+
+    // The first byte of an entry. On disk: never renumber.
+    private static final int TYPE_MASK = 0x0f;
+    private static final int HAS_DEADLINE = 0x10;
+    private static final int HAS_ID = 0x20;
+    private static final int HAS_NAME = 0x40;
+
+    private static final Type[] TYPES = Type.values();
+    private static final long NO_ID = 0;
+
+    private final Database database;
+    private final byte[] entryKey;
+    private byte[] name;
+    private Type type = Type.NONE;
+    private long deadline = NO_DEADLINE;
+    private long id = NO_ID;
+    private long size;
+    private byte[] body = Bytes.EMPTY;
+
+    // What the overlay has.
+    private boolean stored;
+    private long storedDeadline = NO_DEADLINE;
+
+    Item(Database database, byte[] name, byte[] entryKey, byte @Nullable [] entry) {
+        this.database = database;
+        this.name = name;
+        this.entryKey = entryKey;
+        if (entry != null) {
+            decode(entry);
+        }
+    }
+
+    static Item ofEntry(Database database, byte[] entryKey, byte[] entry) {
+        byte[] name = Arrays.copyOfRange(entryKey, Database.KEY_PREFIX_BYTES, entryKey.length);
+        return new Item(database, name, entryKey, entry);
+    }
+
+    public byte[] name() {
+        return name;
+    }
+
+    public Key key() {
+        return new Key(database.index(), name);
+    }
+
+    public Keyspace keyspace() {
+        return database.keyspace();
+    }
+
+    public boolean exists() {
+        return type != Type.NONE;
+    }
+
+    public Type type() {
+        return type;
+    }
+
+    /** Returns the last millisecond since the epoch in which the key is live, or NO_DEADLINE. */
+    public long deadline() {
+        return deadline;
+    }
+
+    public void setDeadline(long deadline) {
+        this.deadline = deadline;
+    }
+
+    /** Returns the length of a string or the number of a collection's elements; 0 if absent. */
+    public long size() {
+        return size;
+    }
+
+    public void setSize(long size) {
+        this.size = size;
+    }
+
+    /** Returns the body, which the caller must not modify. */
+    public byte[] body() {
+        return body;
+    }
+
+    public void setBody(byte[] body) {
+        this.body = body;
+    }
+
+    /** Returns whether the value has no elements. */
+    public boolean isInline() {
+        return id == NO_ID;
+    }
+
+    /** Returns the elements. If the value was inline, it gets an empty set of them. */
+    public Elements elements() {
+        if (id == NO_ID) {
+            id = keyspace().newId(database.index());
+        }
+        return new Elements(database.bucket(Layout.ELEMENTS), id);
+    }
+
+    /** Replaces any value with an empty, inline one without a deadline. */
+    public void reset(Type newType) {
+        if (id != NO_ID) {
+            elements().clear();
+        }
+        forget();
+        type = newType;
+    }
+
+    /**
+     * Saves the key and reports an event of its type's class. An empty collection is deleted
+     * instead, which is reported too.
+     */
+    public void save(String event) {
+        char eventClass = type.eventClass();
+        boolean empty = size == 0 && type != Type.STRING;
+        if (empty) {
+            boolean existed = stored;
+            delete();
+            if (existed) {
+                notify(eventClass, event);
+                notify('g', "del");
+            }
+        } else {
+            save();
+            notify(eventClass, event);
+        }
+    }
+
+    /** Writes the entry, whose type must be set. */
+    public void save() {
+        assert exists();
+        database.bucket(Layout.KEYS).put(entryKey, encode());
+        modified(true);
+    }
+
+    /** Deletes the key and its elements. Returns whether it was stored. */
+    public boolean delete() {
+        boolean existed = stored;
+        reset(Type.NONE);
+        if (existed) {
+            database.bucket(Layout.KEYS).delete(entryKey);
+            modified(false);
+        }
+        return existed;
+    }
+
+    /**
+     * Replaces this key's value and deadline with those of another key, which is deleted. Within a
+     * database, the time does not depend on the size of the value.
+     */
+    public void moveFrom(Item source) {
+        if (source.database.index() != database.index()) {
+            copyFrom(source);
+        } else {
+            adopt(source);
+            id = source.id;
+            source.id = NO_ID;
+            save();
+        }
+        source.delete();
+    }
+
+    /** Replaces this key's value and deadline with copies of those of another key. */
+    public void copyFrom(Item source) {
+        adopt(source);
+        if (!source.isInline()) {
+            source.elements().copyTo(elements());
+        }
+        save();
+    }
+
+    /** Reports a keyspace event; see {@link KeyEvent.Notification}. */
+    public void notify(char eventClass, String event) {
+        keyspace().events().add(new KeyEvent.Notification(eventClass, event, key()));
+    }
+
+    boolean hasExpired() {
+        return deadline != NO_DEADLINE && deadline < keyspace().now();
+    }
+
+    /** The deletion is part of the effects, so a clock that goes back cannot revive the key. */
+    void deleteIfExpired() {
+        if (hasExpired()) {
+            delete();
+            notify('x', "expired");
+        }
+    }
+
+    private void adopt(Item source) {
+        delete();
+        type = source.type;
+        deadline = source.deadline;
+        size = source.size;
+        body = source.body;
+    }
+
+    private void forget() {
+        deadline = NO_DEADLINE;
+        id = NO_ID;
+        size = 0;
+        body = Bytes.EMPTY;
+    }
+
+    private void modified(boolean nowStored) {
+        database.reindex(entryKey, Boolean.compare(nowStored, stored), storedDeadline, deadline);
+        keyspace().events().add(new KeyEvent.Modified(key()));
+        if (nowStored && !stored) {
+            notify('n', "new");
+        }
+        stored = nowStored;
+        storedDeadline = deadline;
+    }
+
+    private byte[] encode() {
+        boolean hasDeadline = deadline != NO_DEADLINE;
+        boolean hasName = Names.isLong(name.length);
+        ByteBuffer entry =
+                ByteBuffer.allocate(
+                        1
+                                + (hasDeadline ? Long.BYTES : 0)
+                                + (id != NO_ID ? Long.BYTES : 0)
+                                + (hasName ? Varints.prefixedLength(name) : 0)
+                                + Varints.length(size)
+                                + body.length);
+        entry.put(
+                (byte)
+                        (type.code()
+                                | (hasDeadline ? HAS_DEADLINE : 0)
+                                | (id != NO_ID ? HAS_ID : 0)
+                                | (hasName ? HAS_NAME : 0)));
+        if (hasDeadline) {
+            entry.putLong(deadline);
+        }
+        if (id != NO_ID) {
+            entry.putLong(id);
+        }
+        if (hasName) {
+            Varints.putPrefixed(entry, name);
+        }
+        Varints.put(entry, size);
+        return entry.put(body).array();
+    }
+
+    private void decode(byte[] bytes) {
+        ByteBuffer entry = ByteBuffer.wrap(bytes);
+        int flags = entry.get();
+        type = TYPES[flags & TYPE_MASK];
+        deadline = (flags & HAS_DEADLINE) == 0 ? NO_DEADLINE : entry.getLong();
+        id = (flags & HAS_ID) == 0 ? NO_ID : entry.getLong();
+        if ((flags & HAS_NAME) != 0) {
+            name = Varints.getPrefixed(entry);
+        }
+        size = Varints.get(entry);
+        body = Arrays.copyOfRange(bytes, entry.position(), bytes.length);
+        stored = true;
+        storedDeadline = deadline;
+    }
+}

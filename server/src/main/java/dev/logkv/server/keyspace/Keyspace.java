@@ -1,0 +1,151 @@
+package dev.logkv.server.keyspace;
+
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Overlay;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a command can see: the databases on an overlay, the time and a random source. It
+ * collects the events that commands cause. Not thread-safe.
+ *
+ * <p>A database's keys are stored under a <i>partition</i> number, so that {@code SWAPDB} only has
+ * to exchange two numbers.
+ */
+public final class Keyspace {
+    public static final int DATABASES = 16;
+
+    /** The width of a cursor, which clients may keep in a double. On disk: never change. */
+    public static final int CURSOR_BITS = 53;
+
+    private static final byte[] PARTITIONS_KEY = Text.bytes("partitions");
+    private static final byte[] LAST_ID_KEY = Text.bytes("last-id");
+
+    private final Overlay overlay;
+    private final RandomGenerator random;
+    private final SipHash hash;
+    private final List<Database> databases = new ArrayList<>();
+    private final List<KeyEvent> events = new ArrayList<>();
+    private long now;
+
+    /** The partition of each database, cached for the round; null while a swap is pending. */
+    private byte @Nullable [] partitions;
+
+    private boolean swapPending;
+    private boolean countsLookups;
+    private long hits;
+    private long misses;
+
+    /**
+     * Opens the keyspace. The caller must then commit the overlay, which has the layout marker if
+     * the store is served for the first time.
+     *
+     * @throws IllegalStateException if the reserved buckets hold other data
+     */
+    public Keyspace(Overlay overlay, RandomGenerator random) {
+        this.overlay = overlay;
+        this.random = random;
+        this.hash = Layout.open(overlay);
+        for (int index = 0; index < DATABASES; index++) {
+            databases.add(new Database(this, index));
+        }
+    }
+
+    /** Starts a round, all of whose commands see the same time, in epoch milliseconds. */
+    public void beginRound(long time) {
+        now = time;
+        partitions = null;
+        swapPending = false;
+    }
+
+    public long now() {
+        return now;
+    }
+
+    public RandomGenerator random() {
+        return random;
+    }
+
+    public Overlay overlay() {
+        return overlay;
+    }
+
+    public Database database(int index) {
+        return databases.get(index);
+    }
+
+    /** Returns the store's keyed hash of a name, which is also valid as a cursor. */
+    public long hash(byte[] name) {
+        return hash.hash(name) >>> (Long.SIZE - CURSOR_BITS);
+    }
+
+    /** Exchanges the contents of two databases. */
+    public void swap(int first, int second) {
+        byte[] swapped = readPartitions().clone();
+        swapped[first] = partition(second);
+        swapped[second] = partition(first);
+        overlay.bucket(Layout.STATE).put(PARTITIONS_KEY, swapped);
+        swapPending = true;
+        events.add(new KeyEvent.Replaced(first));
+        events.add(new KeyEvent.Replaced(second));
+    }
+
+    /** Returns the events so far, in order. The executor removes them as it handles them. */
+    public List<KeyEvent> events() {
+        return events;
+    }
+
+    /** Sets whether lookups count as hits and misses, which those of read-only commands do. */
+    public void countLookups(boolean counts) {
+        countsLookups = counts;
+    }
+
+    public long hits() {
+        return hits;
+    }
+
+    public long misses() {
+        return misses;
+    }
+
+    void lookedUp(Item item) {
+        if (countsLookups && item.exists()) {
+            hits++;
+        } else if (countsLookups) {
+            misses++;
+            item.notify('m', "keymiss");
+        }
+    }
+
+    byte partition(int database) {
+        if (partitions == null || swapPending) {
+            partitions = readPartitions();
+        }
+        return partitions[database];
+    }
+
+    /** Returns an id that no collection has had. Its first byte is the partition. */
+    long newId(int database) {
+        BucketView state = overlay.bucket(Layout.STATE);
+        byte[] last = state.get(LAST_ID_KEY);
+        long next = last == null ? 1 : ByteBuffer.wrap(last).getLong() + 1;
+        state.put(LAST_ID_KEY, Bytes.ofLong(next));
+        return (long) partition(database) << 56 | next;
+    }
+
+    private byte[] readPartitions() {
+        byte[] stored = overlay.bucket(Layout.STATE).get(PARTITIONS_KEY);
+        if (stored == null) {
+            stored = new byte[DATABASES];
+            for (int index = 0; index < DATABASES; index++) {
+                stored[index] = (byte) index;
+            }
+        }
+        return stored;
+    }
+}

@@ -1,0 +1,242 @@
+package dev.logkv.server.resp;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes consecutive replies into one array. Callers write RESP3 types, which are downgraded if
+ * the current reply is in RESP2. A reply that grows past its limit fails the command. Not
+ * thread-safe.
+ */
+public final class ReplyBuffer {
+    private static final int FIRST_CAPACITY = 1 << 8;
+
+    /** A larger array is released by {@link #clear}. */
+    private static final int RETAINED_CAPACITY_MAX = 4 << 20;
+
+    /** A type byte, a 64-bit integer and a line end. */
+    private static final int HEADER_BYTES_MAX = 23;
+
+    private final int replyBytesMax;
+    private byte[] bytes = new byte[FIRST_CAPACITY];
+    private int length;
+    private int replyStart;
+    private boolean resp3;
+
+    public ReplyBuffer(int replyBytesMax) {
+        this.replyBytesMax = replyBytesMax;
+    }
+
+    /** Starts a top-level reply and returns its position. */
+    public int begin(boolean inResp3) {
+        resp3 = inResp3;
+        replyStart = length;
+        return length;
+    }
+
+    public boolean isResp3() {
+        return resp3;
+    }
+
+    /** Changes the protocol in the middle of a reply, for {@code HELLO}. */
+    public void setResp3(boolean inResp3) {
+        resp3 = inResp3;
+    }
+
+    public void ok() {
+        status("OK");
+    }
+
+    public void status(String text) {
+        line('+', text);
+    }
+
+    /** Writes an error, which starts with its code. Line breaks become spaces. */
+    public void error(String text) {
+        line('-', text.replace('\r', ' ').replace('\n', ' '));
+    }
+
+    public void integer(long value) {
+        header(':', value);
+    }
+
+    /** Writes the integer 1 or 0. */
+    public void integer(boolean value) {
+        header(':', value ? 1 : 0);
+    }
+
+    /** Writes a double; in RESP2, a bulk string. */
+    public void real(double value) {
+        if (resp3) {
+            line(',', Numbers.formatDouble(value));
+        } else {
+            bulk(Numbers.formatDouble(value));
+        }
+    }
+
+    /** Writes a bulk string, or {@link #nil} for null. */
+    public void bulk(byte @Nullable [] value) {
+        if (value == null) {
+            nil();
+        } else {
+            bulk(value, 0, value.length);
+        }
+    }
+
+    /** Writes a bulk string with {@linkplain Text one byte per character}. */
+    public void bulk(String text) {
+        bulk(Text.bytes(text));
+    }
+
+    public void bulk(byte[] source, int from, int count) {
+        int start = blankBulk(count);
+        System.arraycopy(source, from, bytes, start, count);
+    }
+
+    /** Writes a bulk string whose content the filler copies into an array, from an offset on. */
+    public void bulk(int count, ObjIntConsumer<byte[]> filler) {
+        int start = blankBulk(count);
+        filler.accept(bytes, start);
+    }
+
+    /** Writes text for display: a verbatim string; in RESP2, a bulk string. */
+    public void verbatim(String text) {
+        int start = length;
+        bulk(resp3 ? "txt:" + text : text);
+        if (resp3) {
+            bytes[start] = '=';
+        }
+    }
+
+    /** Writes null; in RESP2, the null bulk string. */
+    public void nil() {
+        line(resp3 ? '_' : '$', resp3 ? "" : "-1");
+    }
+
+    /** Writes null; in RESP2, the null array. */
+    public void nilArray() {
+        line(resp3 ? '_' : '*', resp3 ? "" : "-1");
+    }
+
+    /** Starts an array. The caller then writes the elements. */
+    public void array(long count) {
+        header('*', count);
+    }
+
+    /** Writes a complete array of bulk strings. */
+    public void bulks(Collection<byte[]> values) {
+        array(values.size());
+        for (byte[] value : values) {
+            bulk(value);
+        }
+    }
+
+    /** Starts a map; in RESP2, an array of alternating keys and values. */
+    public void map(long pairs) {
+        header(resp3 ? '%' : '*', resp3 ? pairs : 2 * pairs);
+    }
+
+    /** Starts a set; in RESP2, an array. */
+    public void set(long count) {
+        header(resp3 ? '~' : '*', count);
+    }
+
+    /** Starts an out-of-band message; in RESP2, an array. */
+    public void push(long count) {
+        header(resp3 ? '>' : '*', count);
+    }
+
+    /**
+     * Writes something before a {@linkplain #position position}. This is for the header of an
+     * aggregate whose length is known only after its elements have been written.
+     */
+    public void insert(int position, Runnable writer) {
+        int end = length;
+        writer.run();
+        byte[] inserted = Arrays.copyOfRange(bytes, end, length);
+        System.arraycopy(bytes, position, bytes, position + inserted.length, end - position);
+        System.arraycopy(inserted, 0, bytes, position, inserted.length);
+    }
+
+    public int position() {
+        return length;
+    }
+
+    /** Discards what was written after a position. */
+    public void truncate(int position) {
+        length = position;
+    }
+
+    /** Returns the backing array, which is valid until the next write. */
+    public byte[] backingArray() {
+        return bytes;
+    }
+
+    public byte[] toByteArray() {
+        return Arrays.copyOf(bytes, length);
+    }
+
+    public void clear() {
+        length = 0;
+        replyStart = 0;
+        if (bytes.length > RETAINED_CAPACITY_MAX) {
+            bytes = new byte[FIRST_CAPACITY];
+        }
+    }
+
+    /** Writes the framing of a bulk string and returns where its content starts. */
+    private int blankBulk(int count) {
+        header('$', count);
+        reserve(count + 2L);
+        int start = length;
+        length += count;
+        endLine();
+        return start;
+    }
+
+    private void line(char type, String text) {
+        reserve(text.length() + 3L);
+        bytes[length++] = (byte) type;
+        for (int i = 0; i < text.length(); i++) {
+            bytes[length++] = (byte) text.charAt(i);
+        }
+        endLine();
+    }
+
+    private void header(char type, long value) {
+        if (value < 0) {
+            line(type, Long.toString(value));
+            return;
+        }
+        reserve(HEADER_BYTES_MAX);
+        bytes[length++] = (byte) type;
+        int digits = 1;
+        for (long rest = value; rest >= 10; rest /= 10) {
+            digits++;
+        }
+        long rest = value;
+        for (int i = digits - 1; i >= 0; i--, rest /= 10) {
+            bytes[length + i] = (byte) ('0' + rest % 10);
+        }
+        length += digits;
+        endLine();
+    }
+
+    private void endLine() {
+        bytes[length++] = '\r';
+        bytes[length++] = '\n';
+    }
+
+    private void reserve(long more) {
+        long needed = length + more;
+        long limit = (long) replyStart + replyBytesMax;
+        if (needed > limit) {
+            throw CommandException.tooLarge("the reply", replyBytesMax);
+        }
+        if (needed > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, (int) needed, (int) limit));
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package dev.logkv.server.storage;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Range;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One bucket of an {@link Overlay}. Arrays are shared, not copied: the caller must not modify an
+ * array that it has passed or received. Not thread-safe.
+ */
+public final class BucketView {
+    private final Overlay overlay;
+    private final @Nullable Bucket stored;
+
+    /** The pending writes. They are newer than any deleted range that contains them. */
+    private final Map<Bytes, Write> writes = new LinkedHashMap<>();
+
+    private final DeletedRanges deleted = new DeletedRanges();
+
+    /** The same writes in key order. Most rounds never scan, so this is built on demand. */
+    private @Nullable TreeMap<byte[], Write> sorted;
+
+    BucketView(Overlay overlay, @Nullable Bucket stored) {
+        this.overlay = overlay;
+        this.stored = stored;
+    }
+
+    public byte @Nullable [] get(byte[] key) {
+        return read(key, overlay::copy);
+    }
+
+    private byte @Nullable [] read(byte[] key, Function<MemorySegment, byte[]> copier) {
+        Write pending = writes.isEmpty() ? null : writes.get(new Bytes(key));
+        if (pending != null) {
+            overlay.countAccess();
+            return pending.value();
+        }
+        return stored == null || deletedRange(key) != null ? null : stored.read(key, copier);
+    }
+
+    /** Returns whether a key exists, without copying its value. */
+    public boolean contains(byte[] key) {
+        return read(key, _ -> Bytes.EMPTY) != null;
+    }
+
+    /** Returns whether the bucket is stored, or will be created by this round. */
+    public boolean exists() {
+        return stored != null || hasChanges();
+    }
+
+    /** Opens a scan, which ignores the range's limit. The caller must close it. */
+    public Scan scan(Range range) {
+        return scan(range, 0);
+    }
+
+    /** Opens a scan that omits a common prefix from the keys that it returns. */
+    public Scan scan(Range range, int prefixBytes) {
+        return new Scan(this, overlay, range.limit(Long.MAX_VALUE), prefixBytes);
+    }
+
+    public void put(byte[] key, byte[] value) {
+        write(key, value, Write.NO_DEADLINE);
+    }
+
+    public void delete(byte[] key) {
+        write(key, null, Write.NO_DEADLINE);
+    }
+
+    /** Adds a {@link Write}. A deadline must be in the future. */
+    public void write(byte[] key, byte @Nullable [] value, long deadline) {
+        var mapKey = new Bytes(key);
+        replace(mapKey, new Write(key, value, deadline, overlay.writes()));
+    }
+
+    public void deleteRange(Range range) {
+        byte[] from = DeletedRanges.startOf(range);
+        byte[] to = range.to();
+        if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
+            return;
+        }
+        long bytes = (long) Write.OVERHEAD_BYTES + from.length + (to == null ? 0 : to.length);
+        deleted.add(range, undo -> overlay.beforeChange(undo, bytes));
+        for (byte[] key :
+                List.copyOf(
+                        (to == null ? sorted().tailMap(from) : sorted().subMap(from, to))
+                                .keySet())) {
+            replace(new Bytes(key), null);
+        }
+    }
+
+    private void replace(Bytes key, @Nullable Write next) {
+        Write previous = writes.get(key);
+        overlay.beforeChange(
+                new Restore(this, key, previous),
+                (next == null ? 0 : next.bytes()) - (previous == null ? 0 : previous.bytes()));
+        set(key, next);
+    }
+
+    private void set(Bytes key, @Nullable Write write) {
+        if (write == null) {
+            writes.remove(key);
+            if (sorted != null) {
+                sorted.remove(key.array());
+            }
+        } else {
+            writes.put(key, write);
+            if (sorted != null) {
+                sorted.put(key.array(), write);
+            }
+        }
+    }
+
+    private record Restore(BucketView view, Bytes key, @Nullable Write previous)
+            implements Overlay.Undo {
+        @Override
+        public void apply() {
+            view.set(key, previous);
+        }
+
+        @Override
+        public boolean restoresStateSince(long serial) {
+            return previous != null && previous.serial() >= serial;
+        }
+    }
+
+    NavigableMap<byte[], Write> sorted() {
+        if (sorted == null) {
+            var all = new TreeMap<byte[], Write>(Arrays::compareUnsigned);
+            writes.values().forEach(write -> all.put(write.key(), write));
+            sorted = all;
+        }
+        return sorted;
+    }
+
+    /** Returns the pending range deletion that hides a stored key, or null. */
+    @Nullable Range deletedRange(byte[] key) {
+        Range range = deleted.isEmpty() ? null : deleted.covering(key);
+        if (range != null) {
+            overlay.countAccess();
+        }
+        return range;
+    }
+
+    @Nullable Cursor scanStored(Range range) {
+        return stored == null ? null : stored.scan(range);
+    }
+
+    boolean hasChanges() {
+        return !writes.isEmpty() || !deleted.isEmpty();
+    }
+
+    Effects.Changes changes(String name) {
+        return new Effects.Changes(name, deleted.toList(), writes.values());
+    }
+}

@@ -1,0 +1,51 @@
+package dev.logkv.server.storage;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A byte string as a map key, in unsigned order. It is comparable so that a hash map stays fast if
+ * a client chooses colliding keys. The array must not change.
+ */
+public final class Bytes implements Comparable<Bytes> {
+    public static final byte[] EMPTY = {};
+
+    private final byte[] array;
+    private final int hash;
+
+    public Bytes(byte[] array) {
+        this.array = array;
+        this.hash = Arrays.hashCode(array);
+    }
+
+    public static byte[] concat(byte[] first, byte[] second) {
+        byte[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        return both;
+    }
+
+    /** Returns eight big-endian bytes, which sort like the unsigned number. */
+    public static byte[] ofLong(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    }
+
+    public byte[] array() {
+        return array;
+    }
+
+    @Override
+    public int compareTo(Bytes other) {
+        return Arrays.compareUnsigned(array, other.array);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Bytes that && hash == that.hash && Arrays.equals(array, that.array);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+}

@@ -1,0 +1,23 @@
+package dev.logkv.server.storage;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The server's only write path. All methods are called on the executor's thread. */
+public interface Committer {
+
+    /** Returns the limit for {@link Effects#bytes}. */
+    long bytesMax();
+
+    /** Returns whether the disk has room for growing effects of this size. */
+    boolean hasRoomFor(long bytes);
+
+    /**
+     * Applies the effects of a round atomically, after creating any missing buckets. This is called
+     * for every round, also for one without changes, and never while a commit is in progress.
+     *
+     * @return completes, on any thread, when the effects are visible in the store and may be
+     *     acknowledged
+     */
+    CompletableFuture<@Nullable Void> commit(Effects effects);
+}

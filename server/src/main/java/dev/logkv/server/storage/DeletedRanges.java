@@ -1,0 +1,58 @@
+package dev.logkv.server.storage;
+
+import dev.logkv.Range;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A union of key ranges, kept as disjoint ranges in key order. Not thread-safe. */
+final class DeletedRanges {
+    private final TreeMap<byte[], Range> byStart = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Returns the range that contains a key, or null. */
+    @Nullable Range covering(byte[] key) {
+        Map.Entry<byte[], Range> candidate = byStart.floorEntry(key);
+        return candidate != null && candidate.getValue().contains(key)
+                ? candidate.getValue()
+                : null;
+    }
+
+    /**
+     * Adds a non-empty range, merging it with those that it overlaps.
+     *
+     * @param before receives the reversal before anything changes
+     */
+    void add(Range range, Consumer<Overlay.Undo> before) {
+        Range preceding = covering(startOf(range));
+        byte[] from = startOf(preceding == null ? range : preceding);
+        byte[] to = range.to();
+        var merged = new TreeMap<>(to == null ? byStart.tailMap(from) : byStart.subMap(from, to));
+        Range following = to == null ? null : covering(to);
+        if (following != null && merged.containsKey(startOf(following))) {
+            to = following.to();
+        }
+        before.accept(
+                () -> {
+                    byStart.remove(from);
+                    byStart.putAll(merged);
+                });
+        merged.keySet().forEach(byStart::remove);
+        byStart.put(from, Range.of(from, to));
+    }
+
+    boolean isEmpty() {
+        return byStart.isEmpty();
+    }
+
+    List<Range> toList() {
+        return List.copyOf(byStart.values());
+    }
+
+    static byte[] startOf(Range range) {
+        byte[] from = range.from();
+        return from == null ? Bytes.EMPTY : from;
+    }
+}

@@ -1,0 +1,176 @@
+package dev.logkv.server.storage;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.resp.CommandException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The store as the commands of a round see it: the committed data under the round's pending writes.
+ * Writes happen inside savepoints, which nest. Not thread-safe.
+ */
+public final class Overlay {
+
+    /** The reversal of one change. */
+    interface Undo {
+        void apply();
+
+        /** Returns whether the state that this restores was itself created at or after a serial. */
+        default boolean restoresStateSince(long serial) {
+            return false;
+        }
+    }
+
+    private record Savepoint(int undoCount, long serial, long bytes, boolean grows) {}
+
+    private final LogKV store;
+    private final long commandBytesMax;
+    private final Map<String, BucketView> buckets = new LinkedHashMap<>();
+    private final ArrayList<Savepoint> savepoints = new ArrayList<>();
+    private final ArrayList<Undo> undoLog = new ArrayList<>();
+    private long serial;
+    private long bytes;
+    private long workingBytes;
+    private long accesses;
+    private boolean grows;
+
+    /**
+     * Creates an empty overlay.
+     *
+     * @param commandBytesMax the limit for the writes and the working memory of an outermost
+     *     savepoint
+     */
+    public Overlay(LogKV store, long commandBytesMax) {
+        this.store = store;
+        this.commandBytesMax = commandBytesMax;
+    }
+
+    /** Returns a view of a bucket, which need not exist. It is valid for the current round. */
+    public BucketView bucket(String name) {
+        BucketView view = buckets.get(name);
+        if (view == null) {
+            view = new BucketView(this, store.findBucket(name));
+            buckets.put(name, view);
+        }
+        return view;
+    }
+
+    /** Returns the names of the buckets that exist or that this round creates, in any order. */
+    public Set<String> bucketNames() {
+        var names = new HashSet<>(store.bucketNames());
+        names.add("");
+        buckets.forEach(
+                (name, view) -> {
+                    if (view.hasChanges()) {
+                        accesses++;
+                        names.add(name);
+                    }
+                });
+        return names;
+    }
+
+    /** Opens a savepoint, which {@link #release} or {@link #rollBack} must close. */
+    public void begin() {
+        savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows));
+        workingBytes = 0;
+    }
+
+    /** Closes the innermost savepoint and keeps its writes. */
+    public void release() {
+        Savepoint closed = savepoints.removeLast();
+        if (savepoints.isEmpty()) {
+            undoLog.clear();
+        } else {
+            // Otherwise a transaction would retain every version of a key that it overwrites.
+            long outer = savepoints.getLast().serial();
+            undoLog.subList(closed.undoCount(), undoLog.size())
+                    .removeIf(undo -> undo.restoresStateSince(outer));
+        }
+    }
+
+    /** Closes the innermost savepoint and undoes its writes. */
+    public void rollBack() {
+        Savepoint closed = savepoints.removeLast();
+        while (undoLog.size() > closed.undoCount()) {
+            undoLog.removeLast().apply();
+        }
+        bytes = closed.bytes();
+        grows = closed.grows();
+    }
+
+    /** Counts heap memory that the current command is about to use, and fails it past the limit. */
+    public void reserve(long moreBytes) {
+        workingBytes += moreBytes;
+        checkFits(workingBytes, "the memory that the command needs");
+    }
+
+    /** Records that a command that can add data has written; see {@link Effects#grows}. */
+    public void markGrowing() {
+        grows = true;
+    }
+
+    /** Returns the size of the pending writes. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns a count that increases with every write. */
+    public long writes() {
+        return serial;
+    }
+
+    /** Returns a count that increases whenever a pending write is made or may have been read. */
+    public long accesses() {
+        return accesses;
+    }
+
+    /** Returns the pending writes and empties the overlay, which ends the round. */
+    public Effects drain() {
+        var changed = new ArrayList<Effects.Changes>();
+        buckets.forEach(
+                (name, view) -> {
+                    if (view.hasChanges()) {
+                        changed.add(view.changes(name));
+                    }
+                });
+        var effects = new Effects(changed, bytes, grows);
+        buckets.clear();
+        bytes = 0;
+        grows = false;
+        return effects;
+    }
+
+    /** Accounts for a change that is about to be made, and returns its serial number. */
+    long beforeChange(Undo undo, long moreBytes) {
+        checkFits(
+                bytes + moreBytes - savepoints.getFirst().bytes(),
+                "the data that the command writes");
+        if (!undo.restoresStateSince(savepoints.getLast().serial())) {
+            undoLog.add(undo);
+        }
+        bytes += moreBytes;
+        accesses++;
+        return serial++;
+    }
+
+    void countAccess() {
+        accesses++;
+    }
+
+    /** Copies a stored value, unless it is too large for the heap. */
+    byte[] copy(MemorySegment value) {
+        checkFits(value.byteSize(), "a stored value");
+        return value.toArray(ValueLayout.JAVA_BYTE);
+    }
+
+    private void checkFits(long size, String subject) {
+        if (size > commandBytesMax) {
+            throw CommandException.tooLarge(subject, commandBytesMax);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package dev.logkv.server.storage;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put or a delete of one key.
+ *
+ * @param value null for a delete
+ * @param deadline when the store expires the value, in epoch milliseconds; or {@link #NO_DEADLINE}
+ * @param serial the position among the writes of the round
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Write(byte[] key, byte @Nullable [] value, long deadline, long serial) {
+    public static final long NO_DEADLINE = -1;
+
+    /** The estimated heap overhead of a write, which also covers its framing in a batch. */
+    static final int OVERHEAD_BYTES = 128;
+
+    long bytes() {
+        return (long) OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
+    }
+}
