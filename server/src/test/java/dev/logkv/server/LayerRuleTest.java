@@ -1,0 +1,88 @@
+package dev.logkv.server;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
+import dev.logkv.Bucket;
+import dev.logkv.LogKV;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the dependencies between the server's packages. */
+class LayerRuleTest {
+    private static final String ROOT = "dev.logkv.server";
+
+    /** A package may use only those before it. */
+    private static final List<String> LAYERS =
+            List.of(
+                    "resp",
+                    "storage",
+                    "keyspace",
+                    "type",
+                    "command",
+                    "data",
+                    "executor",
+                    "control",
+                    "net",
+                    "http");
+
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter().withImportOption(LayerRuleTest::isMain).importPackages(ROOT);
+
+    @Test
+    void packages_useOnlyEarlierLayers() {
+        for (int i = 0; i < LAYERS.size(); i++) {
+            String[] later =
+                    Stream.concat(
+                                    Stream.of(ROOT),
+                                    LAYERS.stream().skip(i + 1L).map(layer -> ROOT + "." + layer))
+                            .toArray(String[]::new);
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + "." + LAYERS.get(i))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(later)
+                    .allowEmptyShould(true)
+                    .check(CLASSES);
+        }
+    }
+
+    @Test
+    void server_usesOnlyTheEnginesPublicApi() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.logkv.engine..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void commandsOnData_touchNoStoreClockOrSocket() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + ".data", ROOT + ".type", ROOT + ".keyspace")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(LogKV.class, Bucket.class, InstantSource.class, Instant.class)
+                .orShould()
+                .callMethod(System.class, "currentTimeMillis")
+                .orShould()
+                .callMethod(System.class, "nanoTime")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.netty..", "java.net..")
+                .check(CLASSES);
+    }
+
+    private static boolean isMain(Location location) {
+        return !location.contains("Test")
+                && !location.contains("/testing/")
+                && !location.contains("/test-classes/");
+    }
+}

@@ -1,0 +1,161 @@
+package dev.logkv.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.build.Effort;
+import dev.logkv.server.resp.CommandException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Compares the overlay with a sorted map, under nested savepoints and commits. */
+class OverlayTest {
+    private static final byte[] ALPHABET = {0, 1, 'a', (byte) 0xff};
+
+    private final LogKV store = LogKV.inMemory();
+    private final Overlay overlay = new Overlay(store, 1 << 20);
+    private final Committer committer = new StoreCommitter(store, Durability.BUFFERED);
+    private TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void randomOperations_withSavepointsAndCommits_matchTheModel() {
+        var random = new Random(45);
+        for (int round = 0; round < Effort.of(400, 20_000); round++) {
+            for (int command = random.nextInt(5); command > 0; command--) {
+                savepoint(random, 0);
+            }
+            committer.commit(overlay.drain()).join();
+            assertScan(Range.all());
+        }
+    }
+
+    @Test
+    void put_pastTheLimitOfTheOutermostSavepoint_abortsAndLeavesEarlierCommands() {
+        BucketView bucket = overlay.bucket("b");
+        overlay.begin();
+        bucket.put(new byte[] {1}, new byte[600_000]);
+        overlay.release();
+        overlay.begin();
+        bucket.put(new byte[] {2}, new byte[600_000]);
+        overlay.begin();
+
+        assertThatThrownBy(() -> bucket.put(new byte[] {3}, new byte[600_000]))
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.abortsTransaction()).isTrue())
+                .hasMessageContaining("1,048,576 bytes");
+        overlay.rollBack();
+        overlay.rollBack();
+
+        assertThat(overlay.drain().buckets().getFirst().writes())
+                .extracting(Write::key)
+                .containsExactly(new byte[] {1});
+    }
+
+    @Test
+    void put_ofOneKeyOverAndOver_countsItOnce() {
+        overlay.begin();
+        for (int i = 0; i < 100; i++) {
+            overlay.begin();
+            overlay.bucket("b").put(new byte[] {1}, new byte[100_000]);
+            overlay.release();
+        }
+        overlay.release();
+
+        assertThat(overlay.bytes()).isEqualTo(100_001 + Write.OVERHEAD_BYTES);
+    }
+
+    @Test
+    void get_ofAValueLargerThanTheLimit_isRefusedButTheKeyCanBeFound() {
+        store.bucket("b").put(new byte[] {1}, new byte[2 << 20]);
+
+        assertThatThrownBy(() -> overlay.bucket("b").get(new byte[] {1}))
+                .hasMessageStartingWith("OOM a stored value");
+        assertThat(overlay.bucket("b").contains(new byte[] {1})).isTrue();
+    }
+
+    private void savepoint(Random random, int depth) {
+        var before = new TreeMap<>(model);
+        long bytes = overlay.bytes();
+        overlay.begin();
+        for (int step = random.nextInt(8); step > 0; step--) {
+            step(random, depth);
+        }
+        if (random.nextInt(3) == 0) {
+            overlay.rollBack();
+            model = before;
+            assertThat(overlay.bytes()).isEqualTo(bytes);
+        } else {
+            overlay.release();
+        }
+    }
+
+    private void step(Random random, int depth) {
+        BucketView bucket = overlay.bucket("b");
+        byte[] key = key(random);
+        Range range =
+                Range.of(
+                        random.nextInt(8) == 0 ? null : key,
+                        random.nextInt(8) == 0 ? null : key(random));
+        switch (random.nextInt(depth < 3 ? 16 : 14)) {
+            case 0 -> {
+                bucket.deleteRange(range);
+                model.keySet().removeIf(range::contains);
+            }
+            case 1, 2 -> {
+                bucket.delete(key);
+                model.remove(key);
+            }
+            case 3, 4 -> assertThat(bucket.get(key)).isEqualTo(model.get(key));
+            case 5 -> assertScan(range);
+            case 6 -> assertScan(range.reversed());
+            case 14, 15 -> savepoint(random, depth + 1);
+            default -> {
+                byte[] value = Bytes.ofLong(random.nextLong());
+                bucket.put(key, value);
+                model.put(key, value);
+            }
+        }
+    }
+
+    private void assertScan(Range range) {
+        var actual = new ArrayList<String>();
+        try (Scan scan = overlay.bucket("b").scan(range)) {
+            while (scan.next()) {
+                actual.add(text(scan.key(), scan.value()));
+            }
+        }
+        assertThat(actual)
+                .as("%s", range)
+                .isEqualTo(
+                        (range.isReversed() ? model.descendingMap() : model)
+                                .entrySet().stream()
+                                        .filter(entry -> range.contains(entry.getKey()))
+                                        .map(entry -> text(entry.getKey(), entry.getValue()))
+                                        .toList());
+    }
+
+    private static String text(byte[] key, byte[] value) {
+        return HexFormat.of().formatHex(key) + "=" + HexFormat.of().formatHex(value);
+    }
+
+    private static byte[] key(Random random) {
+        byte[] key = new byte[random.nextInt(4)];
+        for (int i = 0; i < key.length; i++) {
+            key[i] = ALPHABET[random.nextInt(ALPHABET.length)];
+        }
+        return key;
+    }
+}
