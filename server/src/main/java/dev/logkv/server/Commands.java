@@ -9,6 +9,8 @@ import dev.logkv.server.data.BucketCommands;
 import dev.logkv.server.data.DatabaseCommands;
 import dev.logkv.server.data.ExpiryCommands;
 import dev.logkv.server.data.KeyCommands;
+import dev.logkv.server.data.ListCommands;
+import dev.logkv.server.data.QueueCommands;
 import dev.logkv.server.data.StringCommands;
 import dev.logkv.server.executor.Executor;
 
@@ -29,7 +31,8 @@ final class Commands {
 
         // hashes and sets
 
-        // lists
+        QueueCommands.declare(table);
+        ListCommands.declare(table);
 
         // sorted sets
 
