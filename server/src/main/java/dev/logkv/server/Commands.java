@@ -1,8 +1,14 @@
 package dev.logkv.server;
 
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.control.ClientCommands;
+import dev.logkv.server.control.ClientListCommands;
+import dev.logkv.server.control.ConfigCommands;
 import dev.logkv.server.control.ConnectionCommands;
+import dev.logkv.server.control.InfoCommand;
+import dev.logkv.server.control.Node;
 import dev.logkv.server.control.PubSubCommands;
+import dev.logkv.server.control.ServerCommands;
 import dev.logkv.server.control.TransactionCommands;
 import dev.logkv.server.data.BitCommands;
 import dev.logkv.server.data.BucketCommands;
@@ -19,9 +25,14 @@ final class Commands {
     private Commands() {}
 
     /** Fills an executor's command table. The manual lists the commands in this order. */
-    static void declare(Executor executor) {
+    static void declare(Executor executor, Node node) {
         CommandTable table = executor.commands();
         ConnectionCommands.declare(executor);
+        ClientCommands.declare(executor);
+        ClientListCommands.declare(executor);
+        ConfigCommands.declare(executor, node);
+        InfoCommand.declare(executor, node);
+        ServerCommands.declare(executor);
 
         DatabaseCommands.declare(table);
         KeyCommands.declare(table);

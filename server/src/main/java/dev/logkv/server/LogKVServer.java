@@ -2,6 +2,7 @@ package dev.logkv.server;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.storage.Committer;
@@ -66,9 +67,11 @@ public final class LogKVServer implements AutoCloseable {
                             options.clock(),
                             options.limits(),
                             options.password());
-            Commands.declare(executor);
+            var bound = new CompletableFuture<InetSocketAddress>();
+            Commands.declare(executor, new Node(store, options.durability(), bound::join));
             executor.start();
             listener = new Listener(loop, options.address(), executor);
+            bound.complete(listener.address());
         } catch (RuntimeException | Error e) {
             stopThreads();
             throw e;

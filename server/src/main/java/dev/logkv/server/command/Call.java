@@ -217,6 +217,11 @@ public final class Call {
         return item;
     }
 
+    /** Returns whether the command runs again, after a wait. */
+    public boolean isResumed() {
+        return readyKey != null;
+    }
+
     /** Returns what {@link #awaitFirst} wants to wait for, or null. */
     public @Nullable Wait requestedWait() {
         return wait;

@@ -79,7 +79,7 @@ public final class ConnectionCommands {
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time");
         }
         if (name != null) {
-            client.setName(name);
+            client.setName(ClientCommands.word(name, "Client names"));
         }
         client.setResp3(version == 3);
         ReplyBuffer reply = call.reply();
@@ -144,6 +144,8 @@ public final class ConnectionCommands {
         client.select(0);
         client.setResp3(false);
         client.setName(Bytes.EMPTY);
+        client.setReplying(true);
+        client.setNoEvict(false);
         client.setAuthenticated(executor.password() == null || client.transport().isInProcess());
         call.reply().status("RESET");
     }

@@ -10,7 +10,6 @@ import dev.logkv.server.executor.PubSub;
 import dev.logkv.server.executor.Subscriptions;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +105,7 @@ public final class PubSubCommands {
 
     private static void names(Call call, Subscriptions kind) {
         if (call.count() > 3) {
-            throw new CommandException(
-                    "ERR unknown subcommand or wrong number of arguments for '"
-                            + Text.excerpt(call.argument(1))
-                            + "'. Try PUBSUB HELP.");
+            throw CommandException.subcommandSyntax(call.request());
         }
         call.reply()
                 .bulks(

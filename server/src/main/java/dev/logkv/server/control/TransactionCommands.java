@@ -53,14 +53,13 @@ public final class TransactionCommands {
             call.reply().nilArray();
             return;
         }
-        int database = client.database();
+        executor.dispatcher().onUndo(client.saveSession());
         call.reply().array(transaction.queue().size());
         try {
             for (Transaction.Queued queued : transaction.queue()) {
                 executor.dispatcher().runNested(client, queued.command(), queued.request());
             }
         } catch (CommandException e) {
-            client.select(database);
             throw new CommandException("EXECABORT Transaction discarded because of: " + e.reply());
         }
     }

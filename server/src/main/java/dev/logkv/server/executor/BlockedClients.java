@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,6 @@ public final class BlockedClients {
 
     private final Executor executor;
     private final Outbox outbox;
-    private final Map<Client, Blocked> byClient = new HashMap<>();
     private final Map<Key, LinkedHashSet<Client>> byKey = new HashMap<>();
 
     /** The keys with waiting clients that have changed, oldest change first. */
@@ -39,22 +37,22 @@ public final class BlockedClients {
         this.outbox = outbox;
     }
 
-    public int count() {
-        return byClient.size();
-    }
-
-    public boolean contains(Client client) {
-        return !byClient.isEmpty() && byClient.containsKey(client);
-    }
-
-    /** Ends a client's wait with a reply, after the current command. Returns whether it waited. */
-    public boolean interrupt(Client client, Consumer<ReplyBuffer> reply) {
+    /**
+     * Ends a client's wait, with a reply after the current command. Returns whether it waited.
+     *
+     * @param error null for the reply of a timeout
+     */
+    public boolean interrupt(Client client, @Nullable String error) {
         if (!remove(client)) {
             return false;
         }
         executor.submit(
                 () -> {
-                    outbox.reply(client, reply);
+                    if (error == null) {
+                        outbox.reply(client, ReplyBuffer::nilArray);
+                    } else {
+                        outbox.error(client, error);
+                    }
                     executor.wake(client);
                 });
         return true;
@@ -66,9 +64,9 @@ public final class BlockedClients {
                 condition.timeoutMillis() == 0
                         ? null
                         : executor.schedule(
-                                () -> interrupt(client, ReplyBuffer::nilArray),
-                                condition.timeoutMillis());
-        byClient.put(client, new Blocked(call.command(), request, condition, timer));
+                                () -> interrupt(client, null), condition.timeoutMillis());
+        client.blocked = new Blocked(call.command(), request, condition, timer);
+        executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, 1);
         for (Key key : condition.keys()) {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
             client.register(key.name(), 1);
@@ -77,10 +75,12 @@ public final class BlockedClients {
 
     /** Ends a client's wait without a reply. Returns whether it waited. */
     boolean remove(Client client) {
-        Blocked blocked = byClient.remove(client);
+        Blocked blocked = client.blocked;
         if (blocked == null) {
             return false;
         }
+        client.blocked = null;
+        executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, -1);
         if (blocked.timer() != null) {
             blocked.timer().cancel(false);
         }
@@ -115,7 +115,7 @@ public final class BlockedClients {
             Type type = waiting == null ? Type.NONE : typeOf.apply(key);
             if (waiting != null && type != Type.NONE) {
                 for (Client client : waiting) {
-                    Blocked blocked = Objects.requireNonNull(byClient.get(client));
+                    Blocked blocked = Objects.requireNonNull(client.blocked);
                     if (blocked.condition().type() == type) {
                         remove(client);
                         return new Resumption(client, blocked, key);

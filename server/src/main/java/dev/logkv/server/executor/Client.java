@@ -2,7 +2,8 @@ package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
-import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.storage.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ public final class Client implements Caller {
     public static final int REGISTRATION_BYTES = 256;
 
     private final long id;
+    private final long connectedMillis;
     private final Executor executor;
     final Transport transport;
     final RequestParser parser;
@@ -23,9 +25,18 @@ public final class Client implements Caller {
     private boolean resp3;
     private boolean authenticated;
     private byte[] name = Bytes.EMPTY;
+    private byte[] libraryName = Bytes.EMPTY;
+    private byte[] libraryVersion = Bytes.EMPTY;
+    private boolean noEvict;
     private @Nullable Transaction transaction;
     private long registeredBytes;
     private boolean quitting;
+
+    /** The number of the current request, from 1 on. */
+    private long requestNumber;
+
+    /** The number of the last request whose reply is discarded. */
+    private long lastMutedRequest = -1;
 
     // The executor's bookkeeping.
     /** Whether it is in the queue of clients that may have a request. */
@@ -44,16 +55,24 @@ public final class Client implements Caller {
     /** The protocol as of the last reply that was sent, in which a message must follow it. */
     boolean sendsResp3;
 
+    /** What it waits for in a blocking command. */
+    BlockedClients.@Nullable Blocked blocked;
+
+    @Nullable Command lastCommand;
+    long activeMillis;
     long inputBytes;
     long unreadBytes;
 
     Client(
             long id,
+            long connectedMillis,
             Executor executor,
             Transport transport,
             RequestParser parser,
             boolean authenticated) {
         this.id = id;
+        this.connectedMillis = connectedMillis;
+        this.activeMillis = connectedMillis;
         this.executor = executor;
         this.transport = transport;
         this.parser = parser;
@@ -94,6 +113,36 @@ public final class Client implements Caller {
         return transport;
     }
 
+    /** Returns when it connected, in epoch milliseconds. */
+    public long connectedMillis() {
+        return connectedMillis;
+    }
+
+    /** Returns when it last sent input or read output, in epoch milliseconds. */
+    public long activeMillis() {
+        return activeMillis;
+    }
+
+    /** Returns the command of its latest request, or null if there is none or it was unknown. */
+    public @Nullable Command lastCommand() {
+        return lastCommand;
+    }
+
+    /** Returns whether its current request waits, so that it cannot run another. */
+    public boolean isWaiting() {
+        return blocked != null;
+    }
+
+    /** Returns the size of the input that has not been parsed yet. */
+    public long queuedBytes() {
+        return parser.queuedBytes();
+    }
+
+    /** Returns the size of the output that has not been sent yet. */
+    public long unreadBytes() {
+        return unreadBytes;
+    }
+
     @Override
     public int database() {
         return database;
@@ -124,15 +173,43 @@ public final class Client implements Caller {
         return name;
     }
 
-    /** Sets the name, or fails the command if it is not one printable word. */
     public void setName(byte[] name) {
-        for (byte character : name) {
-            if (character < '!' || character > '~') {
-                throw new CommandException(
-                        "ERR Client names cannot contain spaces, newlines or special characters.");
-            }
-        }
         this.name = name;
+    }
+
+    public byte[] libraryName() {
+        return libraryName;
+    }
+
+    public void setLibraryName(byte[] libraryName) {
+        this.libraryName = libraryName;
+    }
+
+    public byte[] libraryVersion() {
+        return libraryVersion;
+    }
+
+    public void setLibraryVersion(byte[] libraryVersion) {
+        this.libraryVersion = libraryVersion;
+    }
+
+    /** Returns whether it is the last to be closed when all clients together exceed a limit. */
+    public boolean isNoEvict() {
+        return noEvict;
+    }
+
+    public void setNoEvict(boolean noEvict) {
+        this.noEvict = noEvict;
+    }
+
+    /** Sets whether it gets replies, from the current request on. It always gets messages. */
+    public void setReplying(boolean replying) {
+        lastMutedRequest = replying ? -1 : Long.MAX_VALUE;
+    }
+
+    /** Discards the replies to the current request and the next. */
+    public void skipNextReply() {
+        lastMutedRequest = Math.max(lastMutedRequest, requestNumber + 1);
     }
 
     /** Returns the open transaction, or null outside {@code MULTI}. */
@@ -149,6 +226,38 @@ public final class Client implements Caller {
         quitting = true;
     }
 
+    /** Returns an action that restores what commands have set on this object. */
+    public Runnable saveSession() {
+        int savedDatabase = database;
+        boolean savedResp3 = resp3;
+        byte[][] savedNames = {name, libraryName, libraryVersion};
+        boolean savedNoEvict = noEvict;
+        long savedMuted = lastMutedRequest;
+        return () -> {
+            database = savedDatabase;
+            resp3 = savedResp3;
+            name = savedNames[0];
+            libraryName = savedNames[1];
+            libraryVersion = savedNames[2];
+            noEvict = savedNoEvict;
+            lastMutedRequest = savedMuted;
+        };
+    }
+
+    /** Returns the next request, or null if it has not arrived completely. */
+    byte @Nullable [][] nextRequest() throws ProtocolException {
+        byte[][] request = parser.next(authenticated);
+        if (request != null) {
+            requestNumber++;
+        }
+        return request;
+    }
+
+    /** Returns whether the reply to the current request is discarded. */
+    boolean isMuted() {
+        return requestNumber <= lastMutedRequest;
+    }
+
     boolean isQuitting() {
         return quitting;
     }
@@ -159,9 +268,11 @@ public final class Client implements Caller {
     }
 
     /** Returns the heap memory that this client's input occupies, in any form. */
-    long retainedBytes() {
+    public long retainedBytes() {
         return parser.retainedBytes()
                 + name.length
+                + libraryName.length
+                + libraryVersion.length
                 + registeredBytes
                 + (transaction == null ? 0 : transaction.bytes());
     }

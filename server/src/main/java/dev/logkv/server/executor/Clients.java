@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,12 @@ public final class Clients {
     private static final System.Logger LOG = System.getLogger(Clients.class.getName());
 
     private final Limits limits;
+    private final Statistics statistics;
     private final Consumer<Client> ender;
     private final Map<Long, Client> byId = new LinkedHashMap<>();
+    private long countMax;
+    private int bulkBytesMax;
+    private long idleSecondsMax;
     private long inputBytes;
     private long outputBytes;
 
@@ -24,14 +29,23 @@ public final class Clients {
      *
      * @param ender stops a client's requests and releases what it holds
      */
-    Clients(Limits limits, Consumer<Client> ender) {
+    Clients(Limits limits, Statistics statistics, Consumer<Client> ender) {
         this.limits = limits;
+        this.statistics = statistics;
         this.ender = ender;
+        countMax = limits.clientsMax();
+        bulkBytesMax = limits.bulkBytesMax();
     }
 
     /** Returns the clients that can still run requests, oldest first. */
     public List<Client> active() {
         return byId.values().stream().filter(client -> !client.ended).toList();
+    }
+
+    /** Returns the client with an id if it can still run requests, or null. */
+    public @Nullable Client find(long id) {
+        Client client = byId.get(id);
+        return client == null || client.ended ? null : client;
     }
 
     /** Closes a connection at once, discarding its unread output. */
@@ -40,8 +54,52 @@ public final class Clients {
         client.transport.abort();
     }
 
-    int count() {
-        return byId.size();
+    public long countMax() {
+        return countMax;
+    }
+
+    /** Sets the number of connections from which new ones are refused. */
+    public void setCountMax(long count) {
+        countMax = count;
+    }
+
+    public int bulkBytesMax() {
+        return bulkBytesMax;
+    }
+
+    /** Sets the limit for one argument, which must not exceed that of the {@link Limits}. */
+    public void setBulkBytesMax(int bytes) {
+        bulkBytesMax = bytes;
+        byId.values().forEach(client -> client.parser.setBulkBytesMax(bytes));
+    }
+
+    public long idleSecondsMax() {
+        return idleSecondsMax;
+    }
+
+    /** Sets the time after which an idle connection is closed; 0 for never. */
+    public void setIdleSecondsMax(long seconds) {
+        idleSecondsMax = seconds;
+    }
+
+    /** Closes the idle connections, except for those that wait for a key or for messages. */
+    void closeIdle(long now, PubSub pubSub) {
+        if (idleSecondsMax > 0) {
+            byId.values().stream()
+                    .filter(client -> now - client.activeMillis > idleSecondsMax * 1000)
+                    .filter(
+                            client ->
+                                    !client.ready
+                                            && !client.isWaiting()
+                                            && !pubSub.isSubscribed(client)
+                                            && !client.transport.isInProcess())
+                    .toList()
+                    .forEach(this::kill);
+        }
+    }
+
+    boolean isFull() {
+        return byId.size() >= countMax;
     }
 
     List<Client> all() {
@@ -50,25 +108,50 @@ public final class Clients {
 
     void add(Client client) {
         byId.put(client.id(), client);
+        statistics.add(Statistics.Counter.TOTAL_CONNECTIONS_RECEIVED, 1);
+        statistics.add(Statistics.Gauge.CONNECTED_CLIENTS, 1);
     }
 
     void remove(Client client) {
         ender.accept(client);
         client.closing = true;
-        byId.remove(client.id());
+        if (byId.remove(client.id()) != null) {
+            statistics.add(Statistics.Gauge.CONNECTED_CLIENTS, -1);
+        }
         outputBytes -= client.unreadBytes;
         client.unreadBytes = 0;
     }
 
-    /** Updates the input of a client, and returns a client that must go for it, or null. */
-    @Nullable Client countInput(Client client) {
+    /** Updates the memory that a client's input takes. */
+    void countInput(Client client) {
         long retained = client.ended ? 0 : client.retainedBytes();
         inputBytes += retained - client.inputBytes;
         client.inputBytes = retained;
-        if (retained > limits.commandBytesMax()) {
-            return client;
+    }
+
+    /**
+     * Counts a client's input, and enforces the limits.
+     *
+     * @param disconnector ends a client, and closes its connection after an error reply
+     */
+    void limitInput(Client client, BiConsumer<Client, String> disconnector) {
+        countInput(client);
+        while (client.inputBytes > limits.commandBytesMax()
+                || inputBytes > limits.totalBytesMax()) {
+            Client victim =
+                    client.inputBytes > limits.commandBytesMax()
+                            ? client
+                            : largest(other -> other.inputBytes);
+            statistics.add(Statistics.Counter.EVICTED_CLIENTS, 1);
+            disconnector.accept(
+                    victim,
+                    String.format(
+                            Locale.ROOT,
+                            "OOM this connection holds %,d bytes of requests, queued commands and subscriptions; the limits are %,d per client and %,d in total",
+                            victim.inputBytes,
+                            limits.commandBytesMax(),
+                            limits.totalBytesMax()));
         }
-        return inputBytes > limits.totalBytesMax() ? largest(other -> other.inputBytes) : null;
     }
 
     /** Queues output for a client. Clients that leave too much unread are disconnected. */
@@ -90,6 +173,7 @@ public final class Clients {
         long counted = Math.min(bytes, client.unreadBytes); // a removed client counts nothing
         client.unreadBytes -= counted;
         outputBytes -= counted;
+        statistics.add(Statistics.Counter.TOTAL_NET_OUTPUT_BYTES, bytes);
     }
 
     private void killForOutput(Client client) {
@@ -102,6 +186,7 @@ public final class Clients {
                         client.unreadBytes,
                         limits.clientOutputBytesMax(),
                         limits.totalBytesMax()));
+        statistics.add(Statistics.Counter.EVICTED_CLIENTS, 1);
         kill(client);
     }
 
@@ -111,6 +196,7 @@ public final class Clients {
                 .filter(client -> bytes.applyAsLong(client) > 0)
                 .max(
                         Comparator.comparing((Client client) -> !client.isAuthenticated())
+                                .thenComparing(client -> !client.isNoEvict())
                                 .thenComparingLong(bytes))
                 .orElseThrow();
     }

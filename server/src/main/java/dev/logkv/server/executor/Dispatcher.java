@@ -12,6 +12,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.storage.Committer;
 import dev.logkv.server.storage.Overlay;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,17 +27,27 @@ public final class Dispatcher {
     private final Committer committer;
     private final Outbox outbox;
     private final Failures failures;
+    private final CommandTimer timer;
+
+    /** Reverses the changes of the running commands to the server's own state, last first. */
+    private final List<Runnable> undoLog = new ArrayList<>();
 
     /** Whether the round has writes other than the deletion of expired keys. */
     private boolean roundHasWrites;
 
-    Dispatcher(Executor executor, Committer committer, Outbox outbox, Failures failures) {
+    Dispatcher(
+            Executor executor,
+            Committer committer,
+            Outbox outbox,
+            Failures failures,
+            CommandTimer timer) {
         this.executor = executor;
         this.keyspace = executor.keyspace();
         this.overlay = keyspace.overlay();
         this.committer = committer;
         this.outbox = outbox;
         this.failures = failures;
+        this.timer = timer;
     }
 
     /**
@@ -54,9 +65,13 @@ public final class Dispatcher {
             if (e.abortsTransaction()) {
                 throw e;
             }
-            reply.truncate(from);
-            reply.error(e.reply());
+            outbox.replaceWithError(from, e.reply());
         }
+    }
+
+    /** Runs an action if the current command, or one that encloses it, is undone. */
+    public void onUndo(Runnable action) {
+        undoLog.add(action);
     }
 
     void beginRound() {
@@ -68,6 +83,7 @@ public final class Dispatcher {
         Command command = null;
         try {
             command = executor.commands().find(request);
+            client.lastCommand = command;
             check(client, command, request);
         } catch (CommandException e) {
             reject(client, command, e.reply());
@@ -98,7 +114,7 @@ public final class Dispatcher {
         try {
             work.run();
             overlay.release();
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             overlay.rollBack();
             keyspace.events().clear();
             failures.ofCommand(e);
@@ -127,21 +143,23 @@ public final class Dispatcher {
 
     private void reject(Client client, @Nullable Command command, String error) {
         Transaction transaction = client.transaction();
-        if (command != null && command.name().equals("exec")) {
+        client.lastCommand = command;
+        if (command != null) {
+            executor.statistics().add(command, Statistics.CommandCounter.REJECTED_CALLS, 1);
+        }
+        if (command != null && Transaction.isExec(command)) {
             client.setTransaction(null);
             executor.watches().unwatch(client);
-            outbox.reply(
+            outbox.error(
                     client,
-                    reply ->
-                            reply.error(
-                                    "EXECABORT Transaction discarded because of: "
-                                            + error.replaceFirst("^ERR ", "")));
+                    "EXECABORT Transaction discarded because of: "
+                            + error.replaceFirst("^ERR ", ""));
             return;
         }
         if (transaction != null) {
             transaction.fail();
         }
-        outbox.reply(client, reply -> reply.error(error));
+        outbox.error(client, error);
     }
 
     private void runOutermost(
@@ -155,12 +173,13 @@ public final class Dispatcher {
             invoke(call);
             wait = call.requestedWait();
         } catch (CommandException e) {
-            reply.truncate(from);
-            reply.error(e.reply());
+            outbox.replaceWithError(from, e.reply());
         }
+        undoLog.clear();
+        executor.statistics().addLookups(keyspace.hits(), keyspace.misses());
         outbox.setDependent(roundHasWrites && overlay.accesses() != accesses);
         if (wait == null) {
-            outbox.end(client, from);
+            outbox.end(client, command, from);
         } else {
             reply.truncate(from);
             executor.blocked().block(client, call, wait);
@@ -172,7 +191,9 @@ public final class Dispatcher {
         Command command = call.command();
         List<KeyEvent> events = keyspace.events();
         int eventCount = events.size();
+        int undoCount = undoLog.size();
         long writes = overlay.writes();
+        long startNanos = timer.nanos();
         overlay.begin();
         keyspace.countLookups(command.has(Flag.READONLY));
         try {
@@ -181,12 +202,17 @@ public final class Dispatcher {
                 afterWrites(command);
             }
             overlay.release();
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             overlay.rollBack();
             events.subList(eventCount, events.size()).clear();
+            while (undoLog.size() > undoCount) {
+                undoLog.removeLast().run();
+            }
+            executor.statistics().add(command, Statistics.CommandCounter.FAILED_CALLS, 1);
             throw failures.ofCommand(e);
         } finally {
             keyspace.countLookups(false);
+            timer.record(call, startNanos);
         }
     }
 
@@ -212,7 +238,13 @@ public final class Dispatcher {
                     executor.watches().replaced(database, key -> typeOf(key) != Type.NONE);
                     executor.blocked().replaced(database);
                 }
-                case KeyEvent.Notification notification -> executor.pubSub().notify(notification);
+                case KeyEvent.Notification notification -> {
+                    executor.statistics()
+                            .add(
+                                    Statistics.Counter.EXPIRED_KEYS,
+                                    notification.eventClass() == 'x' ? 1 : 0);
+                    executor.pubSub().notify(notification);
+                }
                 case KeyEvent.Deferred(Runnable action) -> action.run();
             }
         }

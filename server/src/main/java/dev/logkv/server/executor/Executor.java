@@ -2,6 +2,7 @@ package dev.logkv.server.executor;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.executor.Statistics.Counter;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.RequestParser;
@@ -9,7 +10,6 @@ import dev.logkv.server.storage.Committer;
 import dev.logkv.server.storage.Overlay;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,6 +49,9 @@ public final class Executor {
     private final CommandTable commands = new CommandTable();
     private final Failures failures = new Failures();
     private final Watches watches = new Watches();
+    private final Statistics statistics = new Statistics();
+    private final SlowLog slowLog;
+    private final CommandTimer timer;
     private final Clients clients;
     private final Outbox outbox;
     private final PubSub pubSub;
@@ -99,16 +102,19 @@ public final class Executor {
                         store,
                         Math.min(limits.commandBytesMax(), committer.bytesMax() - roundBytesMax));
         this.keyspace = new Keyspace(overlay, new SplittableRandom());
-        this.clients = new Clients(limits, this::end);
-        this.outbox = new Outbox(clients, limits.commandBytesMax());
+        this.slowLog = new SlowLog(limits.commandBytesMax());
+        this.timer = new CommandTimer(statistics, slowLog);
+        this.clients = new Clients(limits, statistics, this::end);
+        this.outbox = new Outbox(clients, statistics, limits.commandBytesMax());
         this.pubSub = new PubSub(outbox);
         this.blocked = new BlockedClients(this, outbox);
-        this.dispatcher = new Dispatcher(this, committer, outbox, failures);
+        this.dispatcher = new Dispatcher(this, committer, outbox, failures, timer);
         this.sweep = new ExpirySweep(keyspace, roundBytesMax);
     }
 
     /** Commits the layout marker of a new keyspace, and starts the expiry sweep. */
     public void start() {
+        statistics.start(commands);
         try {
             committer.commit(keyspace.overlay().drain()).join();
         } catch (CompletionException e) {
@@ -130,16 +136,18 @@ public final class Executor {
         var client =
                 new Client(
                         ++lastClientId,
+                        clock.read(System.nanoTime()),
                         this,
                         transport,
-                        new RequestParser(limits.bulkBytesMax()),
+                        new RequestParser(clients.bulkBytesMax()),
                         password == null || transport.isInProcess());
-        if (stopping || (clients.count() >= limits.clientsMax() && !transport.isInProcess())) {
+        if (stopping || (clients.isFull() && !transport.isInProcess())) {
             byte[] error =
                     Outbox.encodeError(
                             stopping
                                     ? "ERR the server is stopping"
                                     : "ERR max number of clients reached");
+            statistics.add(Counter.REJECTED_CONNECTIONS, 1);
             client.ended = true;
             client.closing = true;
             transport.write(error, 0, error.length);
@@ -191,6 +199,15 @@ public final class Executor {
         return blocked;
     }
 
+    /** Returns the counters and gauges. Any thread may call this, and read them. */
+    public Statistics statistics() {
+        return statistics;
+    }
+
+    public SlowLog slowLog() {
+        return slowLog;
+    }
+
     public Limits limits() {
         return limits;
     }
@@ -217,9 +234,10 @@ public final class Executor {
     }
 
     void received(Client client, byte[] input) {
+        statistics.add(Counter.TOTAL_NET_INPUT_BYTES, input.length);
         if (!client.ended) {
             client.parser.append(input);
-            limitInput(client);
+            clients.limitInput(client, this::disconnect);
             wake(client);
         }
     }
@@ -227,6 +245,7 @@ public final class Executor {
     void sent(Client client, long bytes) {
         boolean wasPaused = isPaused(client);
         clients.sent(client, bytes);
+        client.activeMillis = keyspace.now();
         if (wasPaused) {
             wake(client);
         }
@@ -242,7 +261,7 @@ public final class Executor {
             // The peer has probably gone, and an element that was popped for it would be lost.
             disconnect(client, null);
         }
-        boolean canRun = !client.ended && !blocked.contains(client) && !isPaused(client);
+        boolean canRun = !client.ended && !client.isWaiting() && !isPaused(client);
         if (canRun && !client.ready) {
             client.ready = true;
             ready.add(client);
@@ -274,12 +293,13 @@ public final class Executor {
 
     private void runRound() {
         roundCommands = 0;
-        roundStartNanos = System.nanoTime();
+        roundStartNanos = timer.restart();
         keyspace.beginRound(clock.read(roundStartNanos));
         dispatcher.beginRound();
         lastRoundSwept = sweepDue && !lastRoundSwept;
         try {
             if (lastRoundSwept) {
+                clients.closeIdle(keyspace.now(), pubSub);
                 sweepDue = sweep.run(dispatcher);
             } else {
                 runRequests();
@@ -312,14 +332,15 @@ public final class Executor {
     }
 
     private void runTurn(Client client) {
+        client.activeMillis = keyspace.now();
         boolean mayHaveMore = true;
         for (int i = 0; i < TURN_COMMANDS_MAX && mayHaveMore && hasRoom(); i++) {
-            mayHaveMore = !client.ended && !blocked.contains(client) && runNext(client);
+            mayHaveMore = !client.ended && !client.isWaiting() && runNext(client);
             runPendingWork();
         }
         client.ready = false;
-        limitInput(client);
-        if (mayHaveMore || !client.reading || (client.inputEnded && blocked.contains(client))) {
+        clients.limitInput(client, this::disconnect);
+        if (mayHaveMore || !client.reading || (client.inputEnded && client.isWaiting())) {
             wake(client);
         }
     }
@@ -327,7 +348,7 @@ public final class Executor {
     /** Runs a client's next request. Returns false if it has none. */
     private boolean runNext(Client client) {
         try {
-            byte[][] request = client.parser.next(client.isAuthenticated());
+            byte[][] request = client.nextRequest();
             if (request == null) {
                 if (client.inputEnded) {
                     disconnect(client, null);
@@ -348,15 +369,15 @@ public final class Executor {
     }
 
     private boolean hasRoom() {
-        if (roundCommands % 8 == 7 && System.nanoTime() - roundStartNanos >= ROUND_NANOS_MAX) {
-            roundCommands = ROUND_COMMANDS_MAX;
-        }
         return roundCommands < ROUND_COMMANDS_MAX
+                && timer.nanos() - roundStartNanos < ROUND_NANOS_MAX
                 && keyspace.overlay().bytes() < roundBytesMax
                 && outbox.bytes() < roundBytesMax;
     }
 
     private void endRound(@Nullable Throwable failure) {
+        statistics.add(Counter.TOTAL_ROUNDS, roundCommands > 0 ? 1 : 0);
+        statistics.add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
         try {
             outbox.send(failure == null ? null : failures.ofCommit(failure));
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -382,28 +403,13 @@ public final class Executor {
         }
     }
 
-    private void limitInput(Client client) {
-        for (Client victim = clients.countInput(client);
-                victim != null;
-                victim = clients.countInput(client)) {
-            disconnect(
-                    victim,
-                    String.format(
-                            Locale.ROOT,
-                            "OOM this connection holds %,d bytes of requests, queued commands and subscriptions; the limits are %,d per client and %,d in total",
-                            victim.inputBytes,
-                            limits.commandBytesMax(),
-                            limits.totalBytesMax()));
-        }
-    }
-
     /** Closes a connection after its pending replies and a final error, if one is given. */
     private void disconnect(Client client, @Nullable String error) {
         end(client);
         submit(
                 () -> {
                     if (error != null) {
-                        outbox.reply(client, reply -> reply.error(error));
+                        outbox.error(client, error);
                     }
                     outbox.close(client);
                 });

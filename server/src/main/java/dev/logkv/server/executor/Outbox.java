@@ -1,9 +1,13 @@
 package dev.logkv.server.executor;
 
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Scope;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +32,15 @@ final class Outbox {
     private static final byte[] ARRAY = {'*'};
 
     private final Clients clients;
+    private final Statistics statistics;
     private final ReplyBuffer replies;
     private final List<Output> outputs = new ArrayList<>();
     private final List<Client> written = new ArrayList<>();
     private long messageBytes;
     private boolean dependent;
 
-    Outbox(Clients clients, int replyBytesMax) {
+    Outbox(Clients clients, Statistics statistics, int replyBytesMax) {
+        this.statistics = statistics;
         this.clients = clients;
         this.replies = new ReplyBuffer(replyBytesMax);
     }
@@ -53,16 +59,33 @@ final class Outbox {
         this.dependent = dependent;
     }
 
-    /** Queues the reply that starts at a position. */
-    void end(Client client, int from) {
-        outputs.add(new Reply(client, from, replies.position(), client.isResp3(), dependent));
+    /** Replaces what has been written after a position with an error. */
+    void replaceWithError(int from, String error) {
+        replies.truncate(from);
+        replies.error(error);
+        statistics.addError(error);
+    }
+
+    /** Queues the reply to a command, which starts at a position. */
+    void end(Client client, Command command, int from) {
+        // The confirmations of subscriptions are messages, which cannot be turned off.
+        boolean muted =
+                client.isMuted()
+                        && !(command.group() == Group.PUBSUB
+                                && command.scope() == Scope.CONNECTION);
+        add(client, from, muted, dependent);
     }
 
     /** Queues a reply that no command produced. */
     void reply(Client client, Consumer<ReplyBuffer> writer) {
         int from = begin(client);
         writer.accept(replies);
-        outputs.add(new Reply(client, from, replies.position(), client.isResp3(), false));
+        add(client, from, client.isMuted(), false);
+    }
+
+    /** Queues an error that no command produced. */
+    void error(Client client, String error) {
+        reply(client, reply -> replaceWithError(reply.position(), error));
     }
 
     /**
@@ -95,8 +118,11 @@ final class Outbox {
         try {
             for (int i = 0; i < outputs.size(); i++) {
                 switch (outputs.get(i)) {
-                    case Reply reply when error != null && reply.dependent() ->
-                            write(reply.client(), error, 0, error.length);
+                    case Reply reply when error != null && reply.dependent() -> {
+                        statistics.addError(Objects.requireNonNull(failure));
+                        write(reply.client(), error, 0, error.length);
+                        reply.client().sendsResp3 = reply.resp3();
+                    }
                     case Reply reply -> i = sendReplies(reply, i, error == null);
                     case Message message when error != null && message.dependent() -> {}
                     case Message message ->
@@ -114,6 +140,16 @@ final class Outbox {
             replies.clear();
             messageBytes = 0;
         }
+    }
+
+    /** A muted reply is queued as an empty one, because it may mark a change of protocol. */
+    private void add(Client client, int from, boolean muted, boolean isDependent) {
+        if (muted) {
+            replies.truncate(from);
+        }
+        outputs.add(
+                new Reply(
+                        client, from, replies.position(), client.isResp3(), isDependent && !muted));
     }
 
     /**

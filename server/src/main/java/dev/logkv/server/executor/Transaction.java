@@ -29,6 +29,10 @@ public final class Transaction {
         return bytes;
     }
 
+    static boolean isExec(Command command) {
+        return command.name().equals("exec");
+    }
+
     void add(Command command, byte[][] request) {
         if (!failed) {
             queue.add(new Queued(command, request));

@@ -52,6 +52,16 @@ public final class CommandException extends RuntimeException {
         return new CommandException("ERR wrong number of arguments for '" + command + "' command");
     }
 
+    /** Returns the error for a subcommand with too many arguments. */
+    public static CommandException subcommandSyntax(byte[][] request) {
+        return new CommandException(
+                "ERR unknown subcommand or wrong number of arguments for '"
+                        + Text.excerpt(request[1])
+                        + "'. Try "
+                        + Text.excerpt(request[0]).toUpperCase(Locale.ROOT)
+                        + " HELP.");
+    }
+
     public static CommandException noSuchKey() {
         return new CommandException("ERR no such key");
     }

@@ -24,7 +24,7 @@ public final class RequestParser {
     private static final byte[] EMPTY = {};
     private static final byte[][] NO_ARGUMENTS = {};
 
-    private final int bulkBytesMax;
+    private int bulkBytesMax;
     private final ArrayDeque<byte[]> chunks = new ArrayDeque<>(1);
     private byte[] chunk = EMPTY;
     private int position;
@@ -50,6 +50,11 @@ public final class RequestParser {
     private int bulkRead;
 
     public RequestParser(int bulkBytesMax) {
+        this.bulkBytesMax = bulkBytesMax;
+    }
+
+    /** Changes the limit for the arguments that have not started yet. */
+    public void setBulkBytesMax(int bulkBytesMax) {
         this.bulkBytesMax = bulkBytesMax;
     }
 

@@ -1,0 +1,121 @@
+package dev.logkv.server.control;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.executor.Client;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.resp.Text;
+
+/** The subcommands of {@code CLIENT} that change the caller's connection or hold up others. */
+public final class ClientCommands {
+    private final Executor executor;
+
+    private ClientCommands(Executor executor) {
+        this.executor = executor;
+    }
+
+    public static void declare(Executor executor) {
+        var commands = new ClientCommands(executor);
+        CommandTable.Declarations group = executor.commands().group(Group.CONNECTION);
+        group.connection("client|id", 2, "", call -> call.reply().integer(Client.of(call).id()));
+        group.connection("client|setname", 3, "connection-name", ClientCommands::setName);
+        group.connection("client|getname", 2, "", ClientCommands::getName);
+        group.connection(
+                "client|setinfo",
+                4,
+                "<LIB-NAME libname | LIB-VER libver>",
+                ClientCommands::setLibrary);
+        group.connection("client|no-evict", 3, "<ON | OFF>", ClientCommands::setNoEvict);
+        group.connection("client|reply", 3, "<ON | OFF | SKIP>", ClientCommands::setReplyMode)
+                .with(Flag.NETWORK_ONLY);
+        group.node("client|unblock", -3, "client-id [TIMEOUT | ERROR]", commands::unblock);
+    }
+
+    /** Parses a timeout in milliseconds. */
+    static long timeoutMillis(Call call, int index) {
+        long millis =
+                Numbers.parseInteger(
+                        call.argument(index), "ERR timeout is not an integer or out of range");
+        if (millis < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        if (millis > Long.MAX_VALUE - call.now()) {
+            throw new CommandException("ERR timeout is out of range");
+        }
+        return millis;
+    }
+
+    /** Parses a choice between two keywords, and returns whether it is the first. */
+    static boolean choice(Call call, int index, String first, String second) {
+        if (!call.keyword(index).equals(first) && !call.keyword(index).equals(second)) {
+            throw CommandException.syntax();
+        }
+        return call.keyword(index).equals(first);
+    }
+
+    /** Returns an argument that {@code CLIENT LIST} will show, if it is one printable word. */
+    static byte[] word(byte[] argument, String subject) {
+        for (byte character : argument) {
+            if (character < '!' || character > '~') {
+                throw new CommandException(
+                        "ERR "
+                                + subject
+                                + " cannot contain spaces, newlines or special characters.");
+            }
+        }
+        return argument;
+    }
+
+    private static void setName(Call call) {
+        Client.of(call).setName(word(call.argument(2), "Client names"));
+        call.reply().ok();
+    }
+
+    private static void getName(Call call) {
+        byte[] name = Client.of(call).name();
+        call.reply().bulk(name.length == 0 ? null : name);
+    }
+
+    private static void setLibrary(Call call) {
+        String attribute = Text.excerpt(call.argument(2));
+        switch (call.keyword(2)) {
+            case "LIB-NAME" -> Client.of(call).setLibraryName(word(call.argument(3), attribute));
+            case "LIB-VER" -> Client.of(call).setLibraryVersion(word(call.argument(3), attribute));
+            default -> throw new CommandException("ERR Unrecognized option '" + attribute + "'");
+        }
+        call.reply().ok();
+    }
+
+    private static void setNoEvict(Call call) {
+        Client.of(call).setNoEvict(choice(call, 2, "ON", "OFF"));
+        call.reply().ok();
+    }
+
+    private static void setReplyMode(Call call) {
+        Client client = Client.of(call);
+        if (call.keyword(2).equals("SKIP")) {
+            client.skipNextReply();
+        } else {
+            client.setReplying(choice(call, 2, "ON", "OFF"));
+        }
+        call.reply().ok();
+    }
+
+    private void unblock(Call call) {
+        if (call.count() > 4) {
+            throw CommandException.subcommandSyntax(call.request());
+        }
+        String reason = call.count() == 4 ? call.keyword(3) : "TIMEOUT";
+        if (!reason.equals("TIMEOUT") && !reason.equals("ERROR")) {
+            throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        }
+        String error =
+                reason.equals("ERROR") ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null;
+        Client client = executor.clients().find(call.integer(2));
+        call.reply().integer(client != null && executor.blocked().interrupt(client, error));
+    }
+}

@@ -1,0 +1,99 @@
+package dev.logkv.server.control;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Glob;
+import dev.logkv.server.resp.Text;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/** The subcommands of {@code CONFIG}, which work on the table of {@link Settings}. */
+public final class ConfigCommands {
+    private final Executor executor;
+    private final Map<String, Setting> byName = new LinkedHashMap<>();
+
+    private ConfigCommands(Executor executor, Node node) {
+        this.executor = executor;
+        for (Setting setting : Settings.of(executor, node)) {
+            setting.names().forEach(name -> byName.put(name, setting));
+        }
+    }
+
+    public static void declare(Executor executor, Node node) {
+        var commands = new ConfigCommands(executor, node);
+        CommandTable.Declarations group = executor.commands().group(Group.SERVER);
+        group.node("config|get", -3, "parameter [parameter ...]", commands::get);
+        // A client may try to set a password, although there is no such setting.
+        group.node("config|set", -4, "parameter value [parameter value ...]", commands::set)
+                .with(Flag.SECRET);
+        group.node("config|resetstat", 2, "", commands::resetStatistics);
+        group.node(
+                "config|rewrite",
+                2,
+                "",
+                _ -> {
+                    throw new CommandException("ERR The server is running without a config file");
+                });
+    }
+
+    private void get(Call call) {
+        var names = new LinkedHashSet<String>();
+        for (byte[] argument : call.arguments(2)) {
+            byte[] pattern = Text.bytes(Text.of(argument).toLowerCase(Locale.ROOT));
+            byName.keySet().stream()
+                    .filter(name -> Glob.matches(pattern, Text.bytes(name)))
+                    .forEach(names::add);
+        }
+        call.reply().map(names.size());
+        for (String name : names) {
+            call.reply().bulk(name);
+            call.reply().bulk(Objects.requireNonNull(byName.get(name)).getter().get());
+        }
+    }
+
+    private void set(Call call) {
+        if (call.count() % 2 != 0) {
+            throw CommandException.syntax();
+        }
+        var seen = new HashSet<Setting>();
+        for (int i = 2; i < call.count(); i += 2) {
+            String name = Text.excerpt(call.argument(i));
+            Setting setting = byName.get(name.toLowerCase(Locale.ROOT));
+            if (setting == null) {
+                throw new CommandException(
+                        "ERR Unknown option or number of arguments for CONFIG SET - '"
+                                + name
+                                + "'");
+            }
+            if (!seen.add(setting)) {
+                throw refused(name, "duplicate parameter");
+            }
+            String previous = setting.getter().get();
+            try {
+                setting.setter().accept(Text.of(call.argument(i + 1)));
+            } catch (IllegalArgumentException e) {
+                throw refused(name, String.valueOf(e.getMessage()));
+            }
+            executor.dispatcher().onUndo(() -> setting.setter().accept(previous));
+        }
+        call.reply().ok();
+    }
+
+    private static CommandException refused(String name, String reason) {
+        return new CommandException(
+                "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason);
+    }
+
+    private void resetStatistics(Call call) {
+        executor.statistics().reset();
+        call.reply().ok();
+    }
+}

@@ -1,0 +1,104 @@
+package dev.logkv.server.control;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.SlowLog;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/** The slow log, the time, and the answers of a server without replicas, cluster or functions. */
+public final class ServerCommands {
+    private static final int DEFAULT_SLOW_ENTRIES = 10;
+
+    private ServerCommands() {}
+
+    public static void declare(Executor executor) {
+        SlowLog slowLog = executor.slowLog();
+        CommandTable.Declarations group = executor.commands().group(Group.SERVER);
+        group.node("slowlog|get", -2, "[count]", call -> slowEntries(call, slowLog));
+        group.node("slowlog|len", 2, "", call -> call.reply().integer(slowLog.entries().size()));
+        group.node(
+                "slowlog|reset",
+                2,
+                "",
+                call -> {
+                    slowLog.clear();
+                    call.reply().ok();
+                });
+        group.node("time", 1, "", ServerCommands::time);
+        group.node("role", 1, "", ServerCommands::role);
+        group.node("wait", 3, "numreplicas timeout", ServerCommands::waitForReplicas);
+        group.node("function|flush", -2, "[ASYNC | SYNC]", ServerCommands::flushFunctions);
+        group.node("cluster", -2, "subcommand [argument ...]", ServerCommands::refuseCluster);
+        for (String name : List.of("asking", "readonly", "readwrite")) {
+            group.node(name, 1, "", ServerCommands::refuseCluster);
+        }
+    }
+
+    private static void slowEntries(Call call, SlowLog slowLog) {
+        if (call.count() > 3) {
+            throw CommandException.subcommandSyntax(call.request());
+        }
+        long count =
+                call.count() == 2
+                        ? DEFAULT_SLOW_ENTRIES
+                        : call.integer(
+                                2,
+                                -1,
+                                Long.MAX_VALUE,
+                                "ERR count should be greater than or equal to -1");
+        List<SlowLog.Entry> entries =
+                slowLog.entries().stream().limit(count < 0 ? Long.MAX_VALUE : count).toList();
+        ReplyBuffer reply = call.reply();
+        reply.array(entries.size());
+        for (SlowLog.Entry entry : entries) {
+            reply.array(6);
+            reply.integer(entry.id());
+            reply.integer(entry.epochSeconds());
+            reply.integer(entry.micros());
+            reply.bulks(Arrays.asList(entry.arguments()));
+            reply.bulk(entry.address());
+            reply.bulk(entry.clientName());
+        }
+    }
+
+    /** Replies with the time by which keys expire, which has a resolution of a millisecond. */
+    private static void time(Call call) {
+        call.reply().array(2);
+        call.reply().bulk(Long.toString(call.now() / 1000));
+        call.reply().bulk(Long.toString(call.now() % 1000 * 1000));
+    }
+
+    private static void role(Call call) {
+        call.reply().array(3);
+        call.reply().bulk("master");
+        call.reply().integer(0);
+        call.reply().array(0);
+    }
+
+    /** No replica can ever connect, so this does not wait for the timeout. */
+    private static void waitForReplicas(Call call) {
+        call.integer(1);
+        ClientCommands.timeoutMillis(call, 2);
+        call.reply().integer(0);
+    }
+
+    private static void flushFunctions(Call call) {
+        if (call.count() > 3) {
+            throw CommandException.subcommandSyntax(call.request());
+        }
+        if (call.count() == 3 && !Set.of("ASYNC", "SYNC").contains(call.keyword(2))) {
+            throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
+        }
+        call.reply().ok();
+    }
+
+    private static void refuseCluster(Call call) {
+        throw new CommandException("ERR This instance has cluster support disabled");
+    }
+}

@@ -1,0 +1,132 @@
+package dev.logkv.server.control;
+
+import dev.logkv.Durability;
+import dev.logkv.server.executor.Clients;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.NotificationClasses;
+import dev.logkv.server.executor.PubSub;
+import dev.logkv.server.executor.SlowLog;
+import dev.logkv.server.keyspace.Keyspace;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/** The table of all parameters of {@code CONFIG}. Changes last until the server stops. */
+final class Settings {
+    private static final String IMMUTABLE = "can't set immutable config";
+    private static final String NO_EVICTION = "the data is on disk, and keys are never evicted";
+
+    /** Redis's minimum for {@code proto-max-bulk-len}. */
+    private static final int BULK_LIMIT_BYTES_MIN = 1 << 20;
+
+    private Settings() {}
+
+    static List<Setting> of(Executor executor, Node node) {
+        return Stream.of(adjustable(executor), fixed(node), encodingThresholds())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Setting> adjustable(Executor executor) {
+        Clients clients = executor.clients();
+        SlowLog slowLog = executor.slowLog();
+        int bulkBytesMax = executor.limits().bulkBytesMax();
+        return List.of(
+                notifications(executor.pubSub()),
+                Setting.integer(
+                        "slowlog-log-slower-than",
+                        -1,
+                        Long.MAX_VALUE,
+                        slowLog::thresholdMicros,
+                        slowLog::setThresholdMicros),
+                Setting.integer(
+                        "slowlog-max-len",
+                        0,
+                        Long.MAX_VALUE,
+                        slowLog::lengthMax,
+                        slowLog::setLengthMax),
+                Setting.integer(
+                        "timeout",
+                        0,
+                        Integer.MAX_VALUE,
+                        clients::idleSecondsMax,
+                        clients::setIdleSecondsMax),
+                Setting.integer(
+                        "maxclients",
+                        1,
+                        Integer.MAX_VALUE,
+                        clients::countMax,
+                        clients::setCountMax),
+                Setting.memory(
+                        "proto-max-bulk-len",
+                        Math.min(BULK_LIMIT_BYTES_MIN, bulkBytesMax),
+                        bulkBytesMax,
+                        clients::bulkBytesMax,
+                        bytes -> clients.setBulkBytesMax((int) bytes)));
+    }
+
+    private static Setting notifications(PubSub pubSub) {
+        return new Setting(
+                List.of("notify-keyspace-events"),
+                () -> pubSub.notifications().setting(),
+                text -> {
+                    NotificationClasses classes = NotificationClasses.parse(text);
+                    if (classes == null) {
+                        throw new IllegalArgumentException(
+                                "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+                    }
+                    pubSub.setNotifications(classes);
+                });
+    }
+
+    private static List<Setting> fixed(Node node) {
+        return List.of(
+                Setting.fixed("databases", () -> Integer.toString(Keyspace.DATABASES), IMMUTABLE),
+                Setting.fixed(
+                        "port", () -> Integer.toString(node.address().get().getPort()), IMMUTABLE),
+                Setting.fixed(
+                        "bind",
+                        () -> node.address().get().getAddress().getHostAddress(),
+                        IMMUTABLE),
+                Setting.fixed(
+                        "appendonly", () -> "yes", "the write-ahead log cannot be turned off"),
+                Setting.fixed(
+                        "appendfsync",
+                        () -> node.durability() == Durability.SYNC ? "always" : "everysec",
+                        "it is chosen at startup, with --sync"),
+                Setting.fixed("save", () -> "", "there are no RDB snapshots; use logkv backup"),
+                Setting.memory(
+                        "maxmemory", 0, Long.MAX_VALUE, () -> 0, Settings::requireNoMemoryLimit),
+                Setting.fixed("maxmemory-policy", () -> "noeviction", NO_EVICTION));
+    }
+
+    private static void requireNoMemoryLimit(long bytes) {
+        if (bytes != 0) {
+            throw new IllegalArgumentException(NO_EVICTION);
+        }
+    }
+
+    /** These tune Redis's encodings in memory, which no command's result depends on. */
+    private static List<Setting> encodingThresholds() {
+        return List.of(
+                listpack("hash-max-listpack-entries", 0, 512),
+                listpack("hash-max-listpack-value", 0, 64),
+                listpack("zset-max-listpack-entries", 0, 128),
+                listpack("zset-max-listpack-value", 0, 64),
+                listpack("list-max-listpack-size", Integer.MIN_VALUE, -2),
+                withoutEffect("list-compress-depth", 0, 0),
+                withoutEffect("set-max-intset-entries", 0, 512));
+    }
+
+    private static Setting listpack(String name, long min, long initial) {
+        return withoutEffect(name, min, initial).withAlias(name.replace("listpack", "ziplist"));
+    }
+
+    private static Setting withoutEffect(String name, long min, long initial) {
+        long[] value = {initial};
+        LongConsumer setter = changed -> value[0] = changed;
+        return name.endsWith("-value")
+                ? Setting.memory(name, min, Long.MAX_VALUE, () -> value[0], setter)
+                : Setting.integer(name, min, Long.MAX_VALUE, () -> value[0], setter);
+    }
+}
