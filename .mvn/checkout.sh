@@ -8,16 +8,15 @@ state=$root/cli/target
 
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
 # The module path and the sources to watch are derived from this list. lz4 is for compressed tables.
-jars='engine/target/logkv.jar lz4/target/logkv-lz4.jar cli/target/logkv-cli.jar'
+jars='engine/target/logkv.jar lz4/target/logkv-lz4.jar server/target/logkv-server.jar cli/target/logkv-cli.jar'
 
 lib=$state/lib              # third-party libraries
 stamp=$state/launcher.stamp # has the start time of the last successful build
 
-module_path=
+own_jars=
 for jar in $jars; do
-    module_path=$module_path$root/$jar:
+    own_jars=$own_jars$root/$jar:
 done
-module_path=$module_path$lib
 
 is_built() {
     for jar in $jars; do

@@ -34,6 +34,10 @@
             <scope>runtime</scope>
         </dependency>
         <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-server</artifactId>
+        </dependency>
+        <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>
@@ -88,8 +92,8 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- For the launcher's module path; engine and LZ4 are taken from their own
-                             targets. -->
+                        <!-- For the launcher's module path; LogKV's modules are taken from their
+                             own targets. -->
                         <id>copy-libraries</id>
                         <phase>package</phase>
                         <goals>

@@ -4,7 +4,8 @@
 root=${here%/*}
 parts=$root/launcher
 program=java
-module_path=$root/lib
+own_jars=
+lib=$root/lib
 
 case ${XDG_CACHE_HOME:-} in
 /*) state=$XDG_CACHE_HOME/logkv/${project.version} ;;

@@ -8,6 +8,11 @@ module dev.logkv.cli {
     requires tools.jackson.core;
     requires static org.jspecify;
 
+    // only for 'serve', for which the launcher adds them
+    requires static dev.logkv.server;
+    requires static java.logging;
+    requires static jdk.management;
+
     // picocli fills the annotated fields of the commands by reflection
     opens dev.logkv.cli to
             info.picocli;
@@ -22,6 +27,8 @@ module dev.logkv.cli {
     opens dev.logkv.cli.feed to
             info.picocli;
     opens dev.logkv.cli.option to
+            info.picocli;
+    opens dev.logkv.cli.serve to
             info.picocli;
     opens dev.logkv.cli.shell to
             info.picocli;

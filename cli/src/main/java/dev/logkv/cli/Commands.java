@@ -26,6 +26,7 @@ import dev.logkv.cli.feed.ApplyCommand;
 import dev.logkv.cli.feed.ChangesCommand;
 import dev.logkv.cli.feed.WriteCommand;
 import dev.logkv.cli.option.PathConverter;
+import dev.logkv.cli.serve.ServeCommand;
 import dev.logkv.cli.shell.CompletionCommand;
 import dev.logkv.cli.shell.ShellCommand;
 import dev.logkv.cli.transfer.ExportCommand;
@@ -59,6 +60,7 @@ public final class Commands implements CommandTree {
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
         COMMANDS.put("shell", ShellCommand.class);
+        COMMANDS.put("serve", ServeCommand.class);
         COMMANDS.put("stats", StatsCommand.class);
         COMMANDS.put("flush", FlushCommand.class);
         COMMANDS.put("compact", CompactCommand.class);

@@ -13,7 +13,8 @@ final class EnvironmentCheck {
     static final String DEBUG = "LOGKV_DEBUG";
 
     private static final String PREFIX = "LOGKV";
-    private static final List<String> KNOWN = List.of(DEBUG, "LOGKV_JDK_DIRS");
+    private static final List<String> KNOWN =
+            List.of(DEBUG, "LOGKV_JDK_DIRS", "LOGKV_JAVA_OPTIONS", "LOGKV_PASSWORD");
     private static final int TYPOS_MAX = 2;
 
     private EnvironmentCheck() {}

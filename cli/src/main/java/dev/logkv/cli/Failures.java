@@ -119,7 +119,10 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         return switch (failure) {
             case LogKVException.Corruption _ -> said(message, ExitCodes.DAMAGE);
             case LogKVException.Locked _ when failure.getCause() == null ->
-                    said(message + "; close it there first", ExitCodes.UNUSABLE);
+                    said(
+                            message
+                                    + "; close it there first, or if that is 'logkv serve', write with a Redis client",
+                            ExitCodes.UNUSABLE);
             case LogKVException.ReadOnly _
                     when failure.getCause() instanceof LogKVException.Corruption ->
                     said(message, ExitCodes.DAMAGE);

@@ -33,7 +33,9 @@ class InstalledLauncherTest {
         launcher = installation.resolve("bin/logkv");
         Path parts = Files.createDirectories(installation.resolve("launcher"));
         Files.createDirectories(installation.resolve("bin"));
-        Files.createDirectories(installation.resolve("lib"));
+        Path lib = Files.createDirectories(installation.resolve("lib"));
+        Files.createFile(lib.resolve("logkv-1.0.jar"));
+        Files.createFile(lib.resolve("logkv-server-1.0.jar"));
         Files.copy(root.resolve("logkv"), launcher);
         Files.copy(root.resolve(".mvn/find-jdk25.sh"), parts.resolve("find-jdk25.sh"));
         Files.copy(root.resolve(".mvn/utf8-locale.sh"), parts.resolve("utf8-locale.sh"));
@@ -56,7 +58,7 @@ class InstalledLauncherTest {
 
             assertThat(arguments).endsWith("scan", "a b");
             assertThat(arguments.get(arguments.indexOf("-p") + 1))
-                    .isEqualTo(installation.resolve("lib").toString());
+                    .isEqualTo(installation.resolve("lib/logkv-1.0.jar").toString());
         }
     }
 

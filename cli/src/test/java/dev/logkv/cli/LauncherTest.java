@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -26,7 +27,11 @@ class LauncherTest {
             List.of(
                     "engine/target/logkv.jar",
                     "lz4/target/logkv-lz4.jar",
+                    "server/target/logkv-server.jar",
                     "cli/target/logkv-cli.jar");
+
+    private static final List<String> LIBRARIES =
+            List.of("cli/target/lib/picocli-4.jar", "cli/target/lib/netty-common-4.jar");
 
     private Path checkout;
 
@@ -42,23 +47,53 @@ class LauncherTest {
         for (String jar : JARS) {
             create(checkout.resolve(jar), "");
         }
-        Files.createDirectories(checkout.resolve("cli/target/lib"));
+        for (String jar : LIBRARIES) {
+            create(checkout.resolve(jar), "");
+        }
         create(checkout.resolve("cli/target/launcher.stamp"), "");
         installJdk("jdk");
     }
 
     @Test
-    void modulePath_hasEngineCompressorAndCommandLine() throws Exception {
-        List<String> arguments = run(Map.of(), "get", "a b");
+    void modulePath_ofAnOrdinaryCommand_lacksTheServer() throws Exception {
+        List<String> arguments = run(Map.of(), "get", "serve", "a b");
 
-        assertThat(arguments).endsWith("get", "a b");
-        String modulePath = arguments.get(arguments.indexOf("-p") + 1);
-        assertThat(modulePath.split(":"))
-                .contains(
-                        JARS.stream()
-                                .map(jar -> checkout.resolve(jar).toString())
-                                .toArray(String[]::new))
-                .contains(checkout.resolve("cli/target/lib").toString());
+        assertThat(arguments).endsWith("get", "serve", "a b");
+        assertThat(modulePath(arguments))
+                .containsExactlyInAnyOrder(
+                        "engine/target/logkv.jar",
+                        "lz4/target/logkv-lz4.jar",
+                        "cli/target/logkv-cli.jar",
+                        "cli/target/lib/picocli-4.jar");
+    }
+
+    @Test
+    void serve_alsoAfterDebug_getsAllJarsAndBothCompilers() throws Exception {
+        for (String command : List.of("serve data", "--debug serve data")) {
+            List<String> arguments = run(Map.of(), command.split(" "));
+
+            assertThat(modulePath(arguments)).containsAll(JARS).containsAll(LIBRARIES);
+            assertThat(arguments)
+                    .contains("-Dio.netty.noUnsafe=true")
+                    .doesNotContain("-XX:TieredStopAtLevel=1");
+        }
+    }
+
+    @Test
+    void javaOptions_followTheLaunchersOwn_andReplaceItsCollector() throws Exception {
+        List<String> arguments =
+                run(Map.of("LOGKV_JAVA_OPTIONS", "-Xmx2g  -XX:+UseG1GC -Xlog:gc*"), "serve", "d");
+
+        assertThat(arguments)
+                .containsSequence("-Xmx2g", "-XX:+UseG1GC", "-Xlog:gc*", "-p")
+                .doesNotContain("-XX:+UseSerialGC");
+    }
+
+    /** Returns the entries of the module path, relative to the checkout. */
+    private List<String> modulePath(List<String> arguments) {
+        return Stream.of(arguments.get(arguments.indexOf("-p") + 1).split(":"))
+                .map(entry -> checkout.relativize(Path.of(entry)).toString())
+                .toList();
     }
 
     @Test

@@ -82,6 +82,7 @@ class MainTest {
                         "import",
                         "export",
                         "shell",
+                        "serve",
                         "stats",
                         "flush",
                         "compact",

@@ -1,7 +1,6 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
-import dev.logkv.Options;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.net.Listener;
@@ -14,8 +13,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -34,9 +33,6 @@ import java.util.function.UnaryOperator;
  * conditional updates, such as {@code KV.CAS}, are atomic only against writes through the server.
  */
 public final class LogKVServer implements AutoCloseable {
-
-    /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     private final LogKV store;
     private final boolean ownsStore;
@@ -85,7 +81,7 @@ public final class LogKVServer implements AutoCloseable {
      * @see #start(LogKV, ServerOptions)
      */
     public static LogKVServer start(Path directory, ServerOptions options) {
-        LogKV store = LogKV.open(directory, Options.builder().stallTimeout(STALL_TIMEOUT).build());
+        LogKV store = LogKV.open(directory, options.storeOptions().build());
         try {
             return new LogKVServer(store, true, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {
@@ -141,9 +137,13 @@ public final class LogKVServer implements AutoCloseable {
         return new Session(new InProcessTransport(loop, executor));
     }
 
-    /** Waits until another thread has closed the server. */
+    /** Waits until another thread has closed the server, and throws what that call threw. */
     public void awaitClose() {
-        closed.join();
+        try {
+            closed.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     /**
@@ -165,8 +165,10 @@ public final class LogKVServer implements AutoCloseable {
             } else if (store.stats().readOnlyReason().isEmpty()) {
                 store.sync();
             }
-        } finally {
             closed.complete(true);
+        } catch (RuntimeException | Error e) {
+            closed.completeExceptionally(e);
+            throw e;
         }
     }
 

@@ -1,11 +1,13 @@
 package dev.logkv.server;
 
 import dev.logkv.Durability;
+import dev.logkv.Options;
 import dev.logkv.server.executor.Limits;
 import dev.logkv.server.executor.Password;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Objects;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class ServerOptions {
     private static final int PORT_MAX = 65_535;
     private static final long MEMORY_BYTES_MIN = 4 << 20;
+
+    /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     private final InetAddress bind;
     private final int port;
@@ -42,6 +47,16 @@ public final class ServerOptions {
     /** Returns a builder that starts with the {@linkplain #defaults defaults}. */
     public static Builder builder() {
         return new Builder();
+    }
+
+    /**
+     * Returns new options for a store that suit this server: memtables take at most half as much
+     * memory as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds.
+     */
+    public Options.Builder storeOptions() {
+        return Options.builder()
+                .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
+                .stallTimeout(STALL_TIMEOUT);
     }
 
     InetSocketAddress address() {

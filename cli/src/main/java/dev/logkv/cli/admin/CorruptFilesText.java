@@ -2,6 +2,7 @@ package dev.logkv.cli.admin;
 
 import dev.logkv.Range;
 import dev.logkv.Stats;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.console.KeyText;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ final class CorruptFilesText {
                 lines.add(
                         "    logkv delete DIR"
                                 + bucketOption(lost.bucket())
+                                + (ReservedBuckets.contains(lost.bucket()) ? " --force" : "")
                                 + rangeOptions(lost.range()));
             }
         }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskStores implements Stores {
 
     private final Options.Builder options;
-    private final PrintStream news;
+    private final Consumer<String> news;
 
     /**
      * Creates a source of stores.
@@ -30,6 +31,11 @@ public final class DiskStores implements Stores {
      * @param options used to open them; the event listener and the compression are overridden
      */
     public DiskStores(Options.Builder options, PrintStream news) {
+        this(options, (String message) -> news.println("logkv: " + KeyText.onOneLine(message)));
+    }
+
+    /** Creates a source of stores that passes its messages to a consumer, unescaped. */
+    public DiskStores(Options.Builder options, Consumer<String> news) {
         this.options = options.eventListener(this::tell);
         this.news = news;
     }
@@ -77,7 +83,7 @@ public final class DiskStores implements Stores {
         Instant opened = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         String writer = writerOf(directory);
         if (writer != null) {
-            say("as of %s; the store is open in %s".formatted(opened, writer));
+            news.accept("as of %s; the store is open in %s".formatted(opened, writer));
         }
         return new OpenedToRead(db);
     }
@@ -129,14 +135,10 @@ public final class DiskStores implements Stores {
         }
     }
 
-    private void say(String message) {
-        news.println("logkv: " + KeyText.onOneLine(message));
-    }
-
     /** Prints an event, except for faults, which the engine logs itself. */
     private void tell(Event event) {
         if (!event.isFault()) {
-            say(event.message());
+            news.accept(event.message());
         }
     }
 

@@ -1,6 +1,9 @@
 package dev.logkv.cli.console;
 
+import java.lang.System.Logger.Level;
 import java.text.MessageFormat;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.ResourceBundle;
@@ -9,12 +12,36 @@ import org.jspecify.annotations.Nullable;
 /** Makes loggers that print warnings and errors on standard error, each on one line. */
 public final class OneLineLoggers extends System.LoggerFinder {
 
+    private static volatile boolean isServer;
+
     /** Called once by the JDK, when the first logger is requested. */
     public OneLineLoggers() {}
 
     @Override
     public System.Logger getLogger(String name, Module module) {
         return new OneLineLogger(name);
+    }
+
+    /** From now on, starts each line with the time in UTC and the level, and includes INFO. */
+    public static void useServerFormat() {
+        isServer = true;
+    }
+
+    /** Prints a message, followed by its exception unless it already contains that one's text. */
+    public static void print(Level level, @Nullable String message, @Nullable Throwable thrown) {
+        String text = String.valueOf(message);
+        boolean isSaid =
+                thrown == null
+                        || text.contains(Objects.toString(thrown.getMessage(), thrown.toString()));
+        String prefix =
+                isServer
+                        ? String.format(
+                                Locale.ROOT,
+                                "%1$tFT%1$tT.%1$tLZ %2$s ",
+                                OffsetDateTime.now(ZoneOffset.UTC),
+                                level)
+                        : "logkv: ";
+        System.err.println(prefix + KeyText.onOneLine(isSaid ? text : text + ": " + thrown));
     }
 
     private record OneLineLogger(String name) implements System.Logger {
@@ -26,7 +53,8 @@ public final class OneLineLoggers extends System.LoggerFinder {
 
         @Override
         public boolean isLoggable(Level level) {
-            return level != Level.OFF && level.compareTo(Level.WARNING) >= 0;
+            return level != Level.OFF
+                    && level.compareTo(isServer ? Level.INFO : Level.WARNING) >= 0;
         }
 
         @Override
@@ -36,12 +64,7 @@ public final class OneLineLoggers extends System.LoggerFinder {
                 @Nullable String message,
                 @Nullable Throwable thrown) {
             if (isLoggable(level)) {
-                String text = String.valueOf(message);
-                boolean isSaid =
-                        thrown == null
-                                || text.contains(
-                                        Objects.toString(thrown.getMessage(), thrown.toString()));
-                print(isSaid ? text : text + ": " + thrown);
+                print(level, message, thrown);
             }
         }
 
@@ -54,14 +77,12 @@ public final class OneLineLoggers extends System.LoggerFinder {
             if (isLoggable(level)) {
                 // parameters is null for a message that has none
                 print(
+                        level,
                         format == null || parameters == null || parameters.length == 0
                                 ? format
-                                : new MessageFormat(format, Locale.ROOT).format(parameters));
+                                : new MessageFormat(format, Locale.ROOT).format(parameters),
+                        null);
             }
-        }
-
-        private static void print(@Nullable String message) {
-            System.err.println("logkv: " + KeyText.onOneLine(String.valueOf(message)));
         }
     }
 }

@@ -63,6 +63,13 @@ public final class DeleteCommand implements Callable<Integer> {
     private boolean all;
 
     @Option(
+            names = "--force",
+            description =
+                    "Allow a bucket that holds the server's Redis keys. This can leave them"
+                            + " inconsistent, so use it only for a range that corruption has destroyed.")
+    private boolean force;
+
+    @Option(
             names = {"--limit", "--reverse"},
             hidden = true,
             arity = "0..1",
@@ -109,7 +116,7 @@ public final class DeleteCommand implements Callable<Integer> {
 
     private int deleteRange(Range range) {
         try (Stores.Session session = store.openExisting()) {
-            Bucket target = bucket.existing(session.db());
+            Bucket target = target(session.db());
             remove(
                     () -> EntryCount.of(target, range),
                     () -> target.deleteRange(range, sync.durability()));
@@ -122,7 +129,7 @@ public final class DeleteCommand implements Callable<Integer> {
         keys.forEach(key -> keyBytes.add(hex.parse(key)));
         try (Stores.Session session = store.openExisting()) {
             LogKV db = session.db();
-            Bucket target = bucket.existing(db);
+            Bucket target = target(db);
             remove(
                     () -> countExisting(target, keyBytes),
                     () ->
@@ -131,6 +138,13 @@ public final class DeleteCommand implements Callable<Integer> {
                                     sync.durability()));
         }
         return ExitCodes.OK;
+    }
+
+    private Bucket target(LogKV db) {
+        if (!force) {
+            bucket.checkWritable(db);
+        }
+        return bucket.existing(db);
     }
 
     private static EntryCount countExisting(Bucket bucket, Set<byte[]> keys) {

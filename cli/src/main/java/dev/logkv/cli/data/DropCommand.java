@@ -3,6 +3,7 @@ package dev.logkv.cli.data;
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.StoreArguments;
@@ -37,6 +38,7 @@ public final class DropCommand implements Callable<Integer> {
         }
         try (Stores.Session session = store.openExisting()) {
             LogKV db = session.db();
+            ReservedBuckets.checkWritable(db, name);
             if (!db.dropBucket(name)) {
                 throw CommandFailure.unusable(BucketArguments.absence(name, db));
             }

@@ -4,6 +4,7 @@ import dev.logkv.Change;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BatchLine;
 import dev.logkv.cli.record.BatchReader;
@@ -30,6 +31,9 @@ final class BatchWriter {
     /** A pending operation that must be alone in its batch. */
     private @Nullable BatchLine alone;
 
+    /** Whether the store has Redis keys that a batch must not touch. A feed replicates them. */
+    private boolean hasRedisKeys;
+
     private boolean hasRead;
     private long operations;
     private final AtomicLong batches = new AtomicLong();
@@ -43,6 +47,7 @@ final class BatchWriter {
         this.db = db;
         this.durability = durability;
         this.applied = applied;
+        hasRedisKeys = applied == null && ReservedBuckets.areUsed(db);
     }
 
     /**
@@ -62,6 +67,8 @@ final class BatchWriter {
                         throw BadRecordException.finalAt(
                                 lines.place(),
                                 "this is the export of a whole store; use 'logkv apply' for it");
+                case BatchLine.Operation(Change change) when isReserved(change) ->
+                        throw reserved(change, lines);
                 case BatchLine.Operation(Change.DropBucket _), BatchLine.Clear _ -> {
                     checkAlone(alone != null || !changes.isEmpty() ? line : null, lines);
                     alone = line;
@@ -73,6 +80,9 @@ final class BatchWriter {
                 case BatchLine.Part first -> {
                     checkAlone(alone, lines);
                     changes.add(ValueParts.join(first, lines));
+                    if (isReserved(changes.getLast())) {
+                        throw reserved(changes.getLast(), lines);
+                    }
                 }
                 case BatchLine.Commit end -> {
                     if (applied == null || applied.isNew(end, lines.place())) {
@@ -86,6 +96,14 @@ final class BatchWriter {
         if (applied == null) {
             commit(BatchLine.Commit.PLAIN);
         }
+    }
+
+    private boolean isReserved(Change change) {
+        return hasRedisKeys && ReservedBuckets.contains(change.bucket());
+    }
+
+    private static BadRecordException reserved(Change change, BatchReader lines) {
+        return BadRecordException.finalAt(lines.place(), ReservedBuckets.refusal(change.bucket()));
     }
 
     /** Throws unless {@code misplaced}, an operation that should be alone in its batch, is null. */
@@ -143,6 +161,7 @@ final class BatchWriter {
                 .filter(name -> !name.equals(AppliedChanges.BUCKET))
                 .forEach(db::dropBucket);
         db.deleteRange(Range.all());
+        hasRedisKeys = false;
     }
 
     /** Returns why the store is an incomplete copy after {@link #run}, or null. */

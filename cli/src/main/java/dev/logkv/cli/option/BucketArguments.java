@@ -3,6 +3,7 @@ package dev.logkv.cli.option;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ReservedBuckets;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -19,9 +20,15 @@ public final class BucketArguments {
             description = "Bucket (column family) to use. Default: the unnamed default bucket.")
     private String name;
 
-    /** Returns the bucket, creating it if necessary. */
+    /** Returns the bucket for writing, creating it if necessary. */
     public Bucket create(LogKV db) {
+        checkWritable(db);
         return db.bucket(name);
+    }
+
+    /** Fails if the bucket holds a server's Redis keys. */
+    public void checkWritable(LogKV db) {
+        ReservedBuckets.checkWritable(db, name);
     }
 
     /** Returns whether a named bucket was selected. */
@@ -43,7 +50,7 @@ public final class BucketArguments {
         if (!exists(db)) {
             throw CommandFailure.unusable(absence(db));
         }
-        return create(db);
+        return db.bucket(name);
     }
 
     /** Returns the error message for a missing bucket, which lists the existing ones. */

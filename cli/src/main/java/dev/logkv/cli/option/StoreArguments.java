@@ -28,7 +28,12 @@ public final class StoreArguments extends StoreDirectory {
 
     /** Opens the store, creating it if necessary. */
     public Stores.Session open() {
-        return whenClosed(() -> stores().open(directory()));
+        return open(stores());
+    }
+
+    /** Opens the store from a source other than the command's, creating it if necessary. */
+    public Stores.Session open(Stores source) {
+        return whenClosed(() -> source.open(directory()));
     }
 
     /** Opens the store, and fails if it does not exist. */

@@ -2,6 +2,7 @@ package dev.logkv.cli.transfer;
 
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.Excerpt;
@@ -38,6 +39,7 @@ final class ImportBuckets {
         if (chosen.isGiven() || database == null) {
             return chosen.create(db);
         }
+        ReservedBuckets.checkWritable(db, database);
         named.add(database);
         return db.bucket(database);
     }

@@ -1,0 +1,49 @@
+package dev.logkv.cli.command;
+
+import dev.logkv.Bucket;
+import dev.logkv.LogKV;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+
+/**
+ * The buckets in which the server keeps Redis keys. Their entries refer to each other, so a direct
+ * write would corrupt them. The names repeat the server's, whose classes only {@code serve} has.
+ */
+public final class ReservedBuckets {
+
+    private static final String STATE = "redis.state";
+    private static final String MARKER_KEY = "layout";
+    private static final Set<String> NAMES =
+            Set.of("redis.keys", "redis.elements", "redis.expiry", STATE);
+
+    private ReservedBuckets() {}
+
+    /** Returns whether a server reserves this name. */
+    public static boolean contains(String name) {
+        return NAMES.contains(name);
+    }
+
+    /** Returns whether a server has used the store. Until then, the names are ordinary ones. */
+    public static boolean areUsed(LogKV db) {
+        Bucket state = db.findBucket(STATE);
+        return state != null && state.get(MARKER_KEY.getBytes(StandardCharsets.UTF_8)) != null;
+    }
+
+    /**
+     * Checks that a command may change a bucket.
+     *
+     * @throws CommandFailure if it holds Redis keys
+     */
+    public static void checkWritable(LogKV db, String name) {
+        if (contains(name) && areUsed(db)) {
+            throw CommandFailure.usage(refusal(name));
+        }
+    }
+
+    /** Returns the reason for refusing a write to a reserved bucket. */
+    public static String refusal(String name) {
+        return "the bucket '"
+                + name
+                + "' holds the server's Redis keys, which a direct write would corrupt; change them with a Redis client";
+    }
+}

@@ -1,0 +1,67 @@
+package dev.logkv.cli.serve;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.console.Streams;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the server's password. No message contains any part of it. */
+final class PasswordSource {
+
+    static final String VARIABLE = "LOGKV_PASSWORD";
+
+    /** The server accepts no longer argument from a client that has not authenticated. */
+    private static final int BYTES_MAX = 16 << 10;
+
+    private PasswordSource() {}
+
+    /**
+     * Returns the password in a file, without a byte order mark and final line breaks. Spaces are
+     * part of it.
+     */
+    static String ofFile(Path path, Streams streams) throws IOException {
+        var file = new InputFile(path);
+        file.bytes(); // checks that it exists
+        byte[] content;
+        try (InputStream in = file.open(streams)) {
+            content = in.readNBytes(BYTES_MAX + 1);
+        }
+        if (content.length > BYTES_MAX) {
+            throw bad(file, "is larger than 16 KiB");
+        }
+        String text = KeyText.utf8(content);
+        if (text == null || text.contains("\0")) {
+            throw bad(file, "is not UTF-8 text");
+        }
+        String password = text.replaceFirst("^\ufeff", "").replaceFirst("[\r\n]+\\z", "");
+        if (password.isBlank()) {
+            throw bad(file, "is empty");
+        }
+        if (password.lines().count() > 1) {
+            throw bad(file, "has more than one line");
+        }
+        return password;
+    }
+
+    /** Returns the password in the value of {@link #VARIABLE}, or null if that is not set. */
+    static @Nullable String ofVariable(@Nullable String value) {
+        if (value != null && value.isBlank()) {
+            // Probably a secret that failed to load, so it must not mean "no password".
+            throw CommandFailure.usage(VARIABLE + " is empty; set a password, or unset it");
+        }
+        if (value != null && value.contains("\ufffd")) {
+            throw CommandFailure.usage(
+                    VARIABLE
+                            + " has characters that the locale cannot decode; use --password-file");
+        }
+        return value == null ? null : value.replaceFirst("[\r\n]+\\z", "");
+    }
+
+    private static CommandFailure bad(InputFile file, String problem) {
+        return CommandFailure.badInput("the password file " + file + " " + problem);
+    }
+}

@@ -1,0 +1,49 @@
+package dev.logkv.cli.serve;
+
+import dev.logkv.cli.console.OneLineLoggers;
+import java.lang.System.Logger.Level;
+import java.util.logging.Handler;
+import java.util.logging.LogManager;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/** Passes what Netty and Micrometer log through java.util.logging on to the server's log. */
+final class ServerLog extends Handler {
+
+    private ServerLog() {
+        setFormatter(new SimpleFormatter());
+    }
+
+    /** Gives all loggers of the process the format of a server's log. */
+    static void install() {
+        OneLineLoggers.useServerFormat();
+        LogManager.getLogManager().reset();
+        Logger.getLogger("").addHandler(new ServerLog());
+    }
+
+    static void info(String message) {
+        OneLineLoggers.print(Level.INFO, message, null);
+    }
+
+    static void warn(String message) {
+        OneLineLoggers.print(Level.WARNING, message, null);
+    }
+
+    @Override
+    public void publish(LogRecord record) {
+        // Both APIs use the same numbers for their levels.
+        int severity = record.getLevel().intValue();
+        Level level =
+                severity >= Level.ERROR.getSeverity()
+                        ? Level.ERROR
+                        : severity >= Level.WARNING.getSeverity() ? Level.WARNING : Level.INFO;
+        OneLineLoggers.print(level, getFormatter().formatMessage(record), record.getThrown());
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
+}
