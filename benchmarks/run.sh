@@ -25,8 +25,13 @@ if [ "${1:-}" = micro ]; then
         org.openjdk.jmh.Main -foe true "$@"
 fi
 
-# The first build downloads about 130 MB of other stores.
-build benchmarks/peers
+if [ "${1:-}" = server ]; then
+    # Its peers are external programs.
+    build benchmarks
+else
+    # The first build downloads about 130 MB of other stores.
+    build benchmarks/peers
+fi
 # The engine's jar is used because the report gives its size. This JVM only waits, hence the serial collector.
 exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC \
     -cp "engine/target/logkv.jar:benchmarks/target/classes:benchmarks/peers/target/classes:benchmarks/target/lib/*:benchmarks/peers/target/lib/*" \

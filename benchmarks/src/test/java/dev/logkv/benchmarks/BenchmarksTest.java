@@ -96,7 +96,12 @@ class BenchmarksTest {
         "--rounds 2 quick, 2, options must follow the subcommand",
         "headline --fill-seconds 1, 2, --fill-seconds",
         "--engines limit --workloads feed, 2, none of the selected engines",
-        "record reports none, 2, unknown part none"
+        "record reports none, 2, unknown part none",
+        "server, 2, Missing required subcommand",
+        "server rates --tests none, 2, unknown test none",
+        "server synced --pipelines 0, 2, --pipelines is 0",
+        "server queues --servers none, 2, unknown server none",
+        "server large --keys 0, 2, --keys is 0"
     })
     void arguments_thatRunNothing_giveAMessageAndAnExitCode(String line, int exit, String message) {
         assertThat(execute(line.split(" "))).isEqualTo(exit);

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Runs measured JVMs one at a time, enforces their timeouts, and collects their results. */
-final class ChildProcess {
+public final class ChildProcess {
 
     private static final long POLL_MILLIS = 20;
 
@@ -26,7 +26,8 @@ final class ChildProcess {
     /** A fill that is slower than this counts as hung, which fails the run. */
     private static final long FILL_ENTRIES_PER_SECOND_MIN = 1_000;
 
-    private static final String LIMITED = "benchmarks/limited.sh";
+    /** The script that runs a command within a memory limit. */
+    public static final String LIMITED = "benchmarks/limited.sh";
 
     private final Request request;
     private final Path work;

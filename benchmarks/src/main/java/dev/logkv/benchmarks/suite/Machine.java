@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Describes the hardware, operating system and JVM for the report. */
-final class Machine {
+public final class Machine {
 
     private Machine() {}
 
-    static Map<String, String> describe(Path directory) throws IOException {
+    /** Returns the properties by name; the file system is that of the directory. */
+    public static Map<String, String> describe(Path directory) throws IOException {
         var machine = new LinkedHashMap<String, String>();
         machine.put("processor", field("/proc/cpuinfo", "model name"));
         machine.put("cores", Integer.toString(Runtime.getRuntime().availableProcessors()));

@@ -3,24 +3,24 @@ package dev.logkv.benchmarks.suite;
 import java.util.List;
 
 /** A builder for a Markdown page. */
-final class Markdown {
+public final class Markdown {
 
     private final StringBuilder page = new StringBuilder();
 
-    void title(String text) {
+    public void title(String text) {
         page.append("# ").append(text).append("\n\n");
     }
 
-    void section(String text) {
+    public void section(String text) {
         page.append("## ").append(text).append("\n\n");
     }
 
-    void paragraph(String text) {
+    public void paragraph(String text) {
         page.append(text).append("\n\n");
     }
 
     /** Adds a table whose first row is the header. */
-    void table(List<List<String>> rows) {
+    public void table(List<List<String>> rows) {
         for (int row = 0; row < rows.size(); row++) {
             page.append("| ").append(String.join(" | ", rows.get(row))).append(" |\n");
             if (row == 0) {

@@ -84,7 +84,7 @@ final class Report {
                         seconds,
                         request.plan().limitSeconds(),
                         request.plan().fillSeconds() > 0
-                                ? number(request.plan().fillSeconds()) + " s"
+                                ? Figures.number(request.plan().fillSeconds()) + " s"
                                 : "none"));
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("machine", ""));
@@ -122,7 +122,7 @@ final class Report {
         if (rate.isEmpty()) {
             return "-";
         }
-        return number(rate.getAsDouble() / 1e3) + mark(kind, workload);
+        return Figures.number(rate.getAsDouble() / 1e3) + mark(kind, workload);
     }
 
     private String mark(EngineKind kind, String workload) {
@@ -163,14 +163,14 @@ final class Report {
                 || results.isOnSmallerStore(engine, workload)) {
             return "n/c";
         }
-        return number(own.getAsDouble() / peer.getAsDouble()) + mark;
+        return Figures.number(own.getAsDouble() / peer.getAsDouble()) + mark;
     }
 
     private String latencyCell(EngineKind kind, String workload) {
         var parts = new ArrayList<String>();
         for (String percentile : List.of("p50", "p99", "p99.9", "max")) {
             OptionalDouble micros = results.micros(kind.name(), workload, percentile);
-            parts.add(micros.isEmpty() ? "-" : number(micros.getAsDouble()));
+            parts.add(micros.isEmpty() ? "-" : Figures.number(micros.getAsDouble()));
         }
         return parts.contains("-") ? "-" : String.join(" / ", parts);
     }
@@ -192,7 +192,7 @@ final class Report {
                 var row = new ArrayList<String>(List.of(workload, name));
                 for (EngineKind kind : request.engines()) {
                     OptionalDouble figure = results.figure(kind.name(), workload, name);
-                    row.add(figure.isEmpty() ? "-" : number(figure.getAsDouble()));
+                    row.add(figure.isEmpty() ? "-" : Figures.number(figure.getAsDouble()));
                 }
                 rows.add(row);
             }
@@ -237,14 +237,5 @@ final class Report {
         all.put("results", results.byEngine());
         Files.writeString(
                 output.resolve("results.json"), Json.PAGES.writeValueAsString(all) + "\n");
-    }
-
-    /** Formats a number with up to two decimals: fewer as it gets larger. */
-    static String number(double value) {
-        if (value == 0) {
-            return "0";
-        }
-        String format = Math.abs(value) < 10 ? "%,.2f" : Math.abs(value) < 100 ? "%,.1f" : "%,.0f";
-        return String.format(Locale.ROOT, format, value);
     }
 }

@@ -74,7 +74,7 @@ final class ShapeTable {
                         figure(kind, shape, ApplicationShapes.LARGE_MICROS),
                         figure(kind, shape, ApplicationShapes.LARGE_STEPS),
                         plan.largeSteps()),
-                Report.number(figure(kind, shape, ApplicationShapes.GROWTH)));
+                Figures.number(figure(kind, shape, ApplicationShapes.GROWTH)));
     }
 
     private double figure(EngineKind kind, String shape, String name) {
@@ -83,6 +83,6 @@ final class ShapeTable {
 
     private static String cell(double micros, double stepsDone, int steps) {
         String cut = stepsDone < steps ? String.format(Locale.ROOT, " (%,.0f)", stepsDone) : "";
-        return Report.number(micros) + cut;
+        return Figures.number(micros) + cut;
     }
 }

@@ -5,7 +5,6 @@ import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Measured;
 import dev.logkv.benchmarks.workload.Samples;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -56,7 +55,7 @@ final class Summary {
                                     workload,
                                     kind.title(),
                                     Integer.toString(rates.size()),
-                                    spread(Samples.median(rates), rates) + note,
+                                    Figures.spread(Samples.median(rates), rates) + note,
                                     ratio(kind.name(), workload)));
                 }
             }
@@ -83,7 +82,7 @@ final class Summary {
                 || results.isOnSmallerStore(engine, workload)) {
             return "not comparable";
         }
-        return spread(
+        return Figures.spread(
                 Samples.median(own) / Samples.median(peer),
                 IntStream.range(0, own.size()).mapToObj(i -> own.get(i) / peer.get(i)).toList());
     }
@@ -108,19 +107,9 @@ final class Summary {
                                                 workload,
                                                 kind.title(),
                                                 name,
-                                                spread(Samples.median(values), values))));
+                                                Figures.spread(Samples.median(values), values))));
             }
         }
         return rows;
-    }
-
-    private static String spread(double middle, List<Double> rounds) {
-        return rounds.size() == 1
-                ? Report.number(middle)
-                : "%s (%s to %s)"
-                        .formatted(
-                                Report.number(middle),
-                                Report.number(Collections.min(rounds)),
-                                Report.number(Collections.max(rounds)));
     }
 }

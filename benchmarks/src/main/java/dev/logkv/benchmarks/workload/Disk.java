@@ -7,18 +7,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Measures and syncs a directory with the Linux commands {@code du} and {@code sync}. */
-final class Disk {
+public final class Disk {
 
     private Disk() {}
 
     /** Returns the allocated size of a directory's files, which excludes holes. */
-    static double usedBytes(Path directory) {
+    public static double usedBytes(Path directory) {
         String line = run(List.of("du", "-sk", directory.toString()));
         return Double.parseDouble(line.substring(0, line.indexOf('\t'))) * 1024;
     }
 
     /** Writes back the file system's dirty pages, so that the kernel's counters are complete. */
-    static void sync(Path directory) {
+    public static void sync(Path directory) {
         run(List.of("sync", "-f", directory.toString()));
     }
 

@@ -1,0 +1,178 @@
+package dev.logkv.benchmarks.server;
+
+import dev.logkv.benchmarks.suite.Machine;
+import dev.logkv.benchmarks.suite.Markdown;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.NumberFormat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** What the server benchmarks share: common options, the sandbox, the report and the exit code. */
+abstract class Part implements Callable<Integer> {
+
+    /** The first call of the launcher in a checkout builds it. */
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
+
+    @Spec private CommandSpec spec;
+
+    @Option(names = "--logkv", paramLabel = "PROGRAM", description = "LogKV's launcher.")
+    private String logkv = "./logkv";
+
+    @Option(names = "--redis-server", paramLabel = "PROGRAM", description = "Redis.")
+    private String redisServer = "redis-server";
+
+    @Option(names = "--kvrocks", paramLabel = "PROGRAM", description = "Kvrocks.")
+    private String kvrocks = "kvrocks";
+
+    @Option(names = "--redis-benchmark", paramLabel = "PROGRAM", description = "The load tool.")
+    private String redisBenchmark = "redis-benchmark";
+
+    @Option(
+            names = "--first-port",
+            paramLabel = "PORT",
+            description = "The first of up to six consecutive loopback ports; 0 for any.")
+    private int firstPort;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Time limit of a start, a stop, a reply or a run of redis-benchmark.")
+    private int timeoutSeconds = 60;
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description = "Where the temporary stores are created.")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(names = "--output", paramLabel = "DIR", description = "Receives server-PART.md.")
+    private Path output = Path.of("benchmarks/target/report");
+
+    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
+    boolean help;
+
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private int serversCreated;
+
+    /** Throws {@link IllegalArgumentException} if an option is invalid. */
+    abstract void validate();
+
+    /** Measures, and adds the results to the page; also those obtained before a failure. */
+    abstract void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException;
+
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+        requireRange("--first-port", firstPort, 0, 65_530);
+        requireRange("--timeout", timeoutSeconds, 1, 86_400);
+        validate();
+        var page = new Markdown();
+        page.title("server " + spec.name());
+        try (var sandbox = Sandbox.create(directory, Duration.ofSeconds(timeoutSeconds))) {
+            measure(sandbox, page);
+        } catch (IOException e) {
+            fail(spec.name(), e);
+        }
+        Machine.describe(directory).forEach((name, value) -> notes.add(name + ": " + value));
+        failures.forEach(page::paragraph);
+        page.paragraph("* " + String.join("\n* ", notes));
+        Path report = Files.createDirectories(output).resolve("server-" + spec.name() + ".md");
+        Files.writeString(report, page.toString());
+        progress("\n" + page + "report: " + report);
+        return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    /** Returns the servers whose programs run, and notes their versions or their absence. */
+    final List<ServerKind> available(Sandbox sandbox, List<ServerKind> kinds)
+            throws IOException, InterruptedException {
+        var available = new ArrayList<ServerKind>();
+        for (ServerKind kind : kinds) {
+            try {
+                String version = sandbox.run(List.of(program(kind), "--version"), BUILD_TIMEOUT);
+                notes.add(kind.title() + ": " + version.lines().findFirst().orElse(""));
+                available.add(kind);
+            } catch (IOException e) {
+                if (kind == ServerKind.LOGKV) {
+                    throw e;
+                }
+                notes.add(kind.title() + " was skipped: " + e.getMessage());
+                progress(notes.getLast());
+            }
+        }
+        if (available.isEmpty()) {
+            throw new IllegalArgumentException("none of the selected servers is installed");
+        }
+        return available;
+    }
+
+    /** Returns a server that is not started yet; the prefix is put before its command line. */
+    final Server server(Sandbox sandbox, ServerKind kind, boolean sync, List<String> prefix)
+            throws IOException {
+        var program = new ArrayList<>(prefix);
+        program.add(program(kind));
+        int port = firstPort == 0 ? 0 : firstPort + serversCreated++;
+        return Server.create(sandbox, kind, program, sync, port);
+    }
+
+    final RedisBenchmark redisBenchmark(Sandbox sandbox, int clients, int keys)
+            throws InterruptedException {
+        try {
+            List<String> command = List.of(redisBenchmark, "--version");
+            notes.add(sandbox.run(command, sandbox.timeout()).strip());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    e.getMessage() + "; install it or use --redis-benchmark", e);
+        }
+        return new RedisBenchmark(sandbox, redisBenchmark, clients, keys);
+    }
+
+    final void progress(String line) {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
+    }
+
+    /** Records a failure for the report and the exit code. */
+    final void fail(String subject, IOException cause) {
+        failures.add(
+                "FAILED: "
+                        + subject
+                        + ": "
+                        + Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+        progress(failures.getLast());
+    }
+
+    static void requireRange(String option, double value, double min, double max) {
+        if (!(value >= min && value <= max)) {
+            var format = NumberFormat.getInstance(Locale.ROOT);
+            throw new IllegalArgumentException(
+                    "%s is %s; must be between %s and %s"
+                            .formatted(
+                                    option,
+                                    format.format(value),
+                                    format.format(min),
+                                    format.format(max)));
+        }
+    }
+
+    static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+
+    private String program(ServerKind kind) {
+        return switch (kind) {
+            case LOGKV -> logkv;
+            case REDIS -> redisServer;
+            case KVROCKS -> kvrocks;
+        };
+    }
+}

@@ -1,0 +1,209 @@
+package dev.logkv.benchmarks.server;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A server process with its directory and loopback port. It can be restarted. Not thread-safe. */
+final class Server {
+
+    static final String HOST = "127.0.0.1";
+
+    private static final InetAddress ADDRESS = InetAddress.ofLiteral(HOST);
+
+    /** The unit of the times in {@code /proc/PID/stat}, which is fixed on Linux. */
+    private static final double TICKS_PER_SECOND = 100;
+
+    private static final Duration START_POLL = Duration.ofMillis(5);
+    private static final Duration IDLE_WINDOW = Duration.ofMillis(100);
+
+    /** Timers may use this much CPU time in an idle window. */
+    private static final long IDLE_TICKS_MAX = 1;
+
+    private final Sandbox sandbox;
+    private final ServerKind kind;
+    private final List<String> command;
+    private final Path directory;
+    private final int port;
+    private Sandbox.@Nullable Child child;
+
+    private Server(
+            Sandbox sandbox, ServerKind kind, List<String> command, Path directory, int port) {
+        this.sandbox = sandbox;
+        this.kind = kind;
+        this.command = command;
+        this.directory = directory;
+        this.port = port;
+    }
+
+    /** Reserves a new directory and checks that the port is free; port 0 selects a free one. */
+    static Server create(
+            Sandbox sandbox, ServerKind kind, List<String> program, boolean sync, int port)
+            throws IOException {
+        int free;
+        try (var socket = new ServerSocket(port, 1, ADDRESS)) {
+            free = socket.getLocalPort();
+        } catch (BindException e) {
+            throw new IllegalArgumentException(
+                    "cannot use port " + port + ": " + e.getMessage() + "; change --first-port", e);
+        }
+        Path directory = sandbox.newDirectory();
+        var command = new ArrayList<>(program);
+        command.addAll(kind.arguments(directory, free, sync));
+        return new Server(sandbox, kind, command, directory, free);
+    }
+
+    ServerKind kind() {
+        return kind;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    int port() {
+        return port;
+    }
+
+    /** Starts the process and waits until it answers PING. */
+    void start() throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        child = sandbox.start(kind.title(), command);
+        while (true) {
+            checkAlive();
+            try (Connection connection = connect()) {
+                connection.expect("PONG", "PING");
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - began > sandbox.timeout().toNanos()) {
+                    throw child().failure("did not start (" + e.getMessage() + ")");
+                }
+            }
+            Thread.sleep(START_POLL);
+        }
+    }
+
+    /** Sends SIGTERM and waits for the exit. */
+    void stop() throws IOException, InterruptedException {
+        checkAlive();
+        child().process().destroy();
+        if (!child().process().waitFor(sandbox.timeout())) {
+            throw child().failure("did not stop after SIGTERM");
+        }
+    }
+
+    /** Sends SIGKILL, if the server was started, and waits for the exit. */
+    void kill() {
+        if (child != null) {
+            child.kill();
+        }
+    }
+
+    /** Throws an exception with the exit code and last output if the process has ended. */
+    void checkAlive() throws IOException {
+        if (!child().process().isAlive()) {
+            throw child().failure("exited with code " + child().process().exitValue());
+        }
+    }
+
+    Connection connect() throws IOException {
+        return Connection.open(new InetSocketAddress(ADDRESS, port), sandbox.timeout());
+    }
+
+    /** Suspends the server and its children, so that they use no CPU or disk. */
+    void suspend() throws IOException, InterruptedException {
+        signal("STOP");
+    }
+
+    void resume() throws IOException, InterruptedException {
+        checkAlive();
+        signal("CONT");
+    }
+
+    /** Waits until background work has ended; returns false if the limit came first. */
+    boolean settle(Duration limit) throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        while (System.nanoTime() - began < limit.toNanos()) {
+            long before = cpuTicks();
+            Thread.sleep(IDLE_WINDOW);
+            if (cpuTicks() - before <= IDLE_TICKS_MAX) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the user and system time of all threads and children, such as an AOF rewrite. */
+    double cpuSeconds() throws IOException {
+        return cpuTicks() / TICKS_PER_SECOND;
+    }
+
+    /** Returns the resident memory outside the page cache. */
+    long anonymousBytes() throws IOException {
+        for (String line : Files.readAllLines(proc(child().process().pid(), "status"))) {
+            if (line.startsWith("RssAnon:")) {
+                return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
+            }
+        }
+        throw child().failure("has exited");
+    }
+
+    /** Returns the sum of utime, stime, cutime and cstime in a {@code /proc/PID/stat}. */
+    static long parseCpuTicks(String stat) {
+        // The second field is the program's name, which may contain spaces and parentheses.
+        String[] fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+        return Arrays.stream(fromThird, 11, 15).mapToLong(Long::parseLong).sum();
+    }
+
+    private long cpuTicks() throws IOException {
+        while (true) {
+            checkAlive();
+            List<ProcessHandle> processes = processes();
+            try {
+                long ticks = 0;
+                for (ProcessHandle process : processes) {
+                    ticks += parseCpuTicks(Files.readString(proc(process.pid(), "stat")));
+                }
+                return ticks;
+            } catch (IOException e) {
+                // A child that has ended meanwhile is in its parent's time on the next attempt.
+                if (processes.stream().allMatch(ProcessHandle::isAlive)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        // A process may end between the listing and the signal.
+        var kill = new ArrayList<>(List.of("sh", "-c", "kill -s $0 \"$@\" || :", name));
+        processes().forEach(process -> kill.add(Long.toString(process.pid())));
+        sandbox.run(kill, sandbox.timeout());
+    }
+
+    private List<ProcessHandle> processes() {
+        Process process = child().process();
+        return process.isAlive()
+                ? Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()
+                : List.of();
+    }
+
+    private Sandbox.Child child() {
+        return Objects.requireNonNull(child, "not started");
+    }
+
+    private static Path proc(long pid, String file) {
+        return Path.of("/proc", Long.toString(pid), file);
+    }
+}

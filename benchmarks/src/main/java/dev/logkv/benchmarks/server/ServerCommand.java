@@ -1,0 +1,33 @@
+package dev.logkv.benchmarks.server;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The parent of the server benchmarks. */
+@Command(
+        name = "server",
+        description = "The Redis-protocol server, beside redis-server and Kvrocks.")
+public final class ServerCommand {
+
+    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
+    boolean help;
+
+    private ServerCommand() {}
+
+    /** Returns the command with its parts. */
+    public static CommandLine commandLine() {
+        var server = new CommandLine(new ServerCommand());
+        add(server, "rates", Rates.unsynced(), "The default tests of redis-benchmark.");
+        add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
+        add(server, "queues", new Queues(), "A queue on a list and on a sorted set, over time.");
+        add(server, "large", new Large(), "More data than memory, and restarts. Needs root.");
+        return server;
+    }
+
+    private static void add(CommandLine server, String name, Part part, String description) {
+        var command = new CommandLine(part);
+        command.getCommandSpec().usageMessage().description(description).showDefaultValues(true);
+        server.addSubcommand(name, command);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.logkv.benchmarks.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class TablesTest {
+
+    private static final List<Workload> GET = List.of(Workload.GET);
+    private static final RateTable.Cell OWN = new RateTable.Cell(1, Workload.GET, ServerKind.LOGKV);
+    private static final RateTable.Cell PEER =
+            new RateTable.Cell(1, Workload.GET, ServerKind.REDIS);
+
+    private final RateTable table = new RateTable(List.of(ServerKind.LOGKV, ServerKind.REDIS));
+
+    @Test
+    void rateTable_severalRounds_showsMediansRangesAndRatios() {
+        table.add(OWN, new RateTable.Sample(900, 9, 4));
+        table.add(OWN, new RateTable.Sample(100, 1, 8));
+        table.add(OWN, new RateTable.Sample(200, 2, 6));
+        table.add(PEER, new RateTable.Sample(400, 3, 2));
+
+        assertThat(table.rates(1, GET).stream().map(row -> String.join("|", row)))
+                .containsExactly(
+                        "test|LogKV, requests/s|Redis, requests/s|LogKV / Redis|LogKV, p99 ms|Redis, p99 ms",
+                        "GET|200 (100 to 900)|400|0.50|2.00|3.00");
+        assertThat(table.cpu(1, GET).getLast())
+                .containsExactly("GET", "6.00 (4.00 to 8.00)", "2.00", "3.00");
+    }
+
+    @Test
+    void rateTable_cellFailedInALaterRound_showsNoFigureOrRatio() {
+        table.add(OWN, new RateTable.Sample(900, 9, 4));
+        table.add(PEER, new RateTable.Sample(400, 3, 2));
+        table.fail(OWN);
+
+        assertThat(table.rates(1, GET).getLast())
+                .containsExactly("GET", "FAILED", "400", "-", "FAILED", "3.00");
+    }
+
+    @Test
+    void queueRow_slowingQueue_showsTheSlowdown() {
+        List<Double> rates = IntStream.range(0, 10).mapToObj(i -> 1_000.0 - 100 * i).toList();
+
+        assertThat(Queues.row(Queues.Kind.ZSET, ServerKind.LOGKV, rates))
+                .hasSize(14)
+                .startsWith("zset", "LogKV", "1,000")
+                .endsWith("100", "0.10", "0.38");
+        assertThat(Queues.row(Queues.Kind.ZSET, ServerKind.LOGKV, rates.subList(0, 9)))
+                .hasSize(14)
+                .endsWith("200", "-", "-", "-");
+    }
+}
