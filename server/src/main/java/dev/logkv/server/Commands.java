@@ -14,9 +14,12 @@ import dev.logkv.server.data.BitCommands;
 import dev.logkv.server.data.BucketCommands;
 import dev.logkv.server.data.DatabaseCommands;
 import dev.logkv.server.data.ExpiryCommands;
+import dev.logkv.server.data.HashCommands;
 import dev.logkv.server.data.KeyCommands;
 import dev.logkv.server.data.ListCommands;
 import dev.logkv.server.data.QueueCommands;
+import dev.logkv.server.data.SetCommands;
+import dev.logkv.server.data.SortedSetCommands;
 import dev.logkv.server.data.StringCommands;
 import dev.logkv.server.executor.Executor;
 
@@ -40,12 +43,13 @@ final class Commands {
         StringCommands.declare(table);
         BitCommands.declare(table);
 
-        // hashes and sets
+        HashCommands.declare(table);
+        SetCommands.declare(table);
 
         QueueCommands.declare(table);
         ListCommands.declare(table);
 
-        // sorted sets
+        SortedSetCommands.declare(table);
 
         TransactionCommands.declare(executor);
         PubSubCommands.declare(executor);

@@ -42,9 +42,9 @@ public final class QueueCommands {
         group.write("brpop", -3, BLOCKING_POP, call -> blockingPop(call, RIGHT))
                 .with(allButLast)
                 .with(Flag.BLOCKING);
-        group.write("lmpop", -4, MULTI_POP, call -> multiPop(call, false))
+        group.write("lmpop", -4, MULTI_POP, QueueCommands::multiPop)
                 .with(KeyPositions.NONE.andCounted(1));
-        group.write("blmpop", -5, "timeout " + MULTI_POP, call -> multiPop(call, true))
+        group.write("blmpop", -5, "timeout " + MULTI_POP, QueueCommands::multiPop)
                 .with(KeyPositions.NONE.andCounted(2))
                 .with(Flag.BLOCKING);
         group.grow("lmove", 5, MOVE, call -> move(call, end(call, 3), end(call, 4)))
@@ -95,33 +95,12 @@ public final class QueueCommands {
         }
     }
 
-    private static void multiPop(Call call, boolean blocks) {
-        int firstKey = blocks ? 3 : 2;
-        long keys =
-                call.integer(
-                        firstKey - 1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
-        int endIndex = firstKey + (int) Math.min(keys, call.count());
-        ListEnd end = end(call, endIndex);
-        long count = 1;
-        if (endIndex + 1 < call.count()) {
-            if (!call.keyword(endIndex + 1).equals("COUNT")) {
-                throw CommandException.syntax();
-            }
-            count =
-                    call.integer(
-                            endIndex + 2, 1, Long.MAX_VALUE, "ERR count should be greater than 0");
-            if (endIndex + 3 < call.count()) {
-                throw CommandException.syntax();
-            }
-        }
-        List<byte[]> names = call.arguments(firstKey, endIndex);
-        Item item =
-                blocks
-                        ? call.awaitFirst(names, Type.LIST, call.timeoutMillis(1))
-                        : call.firstExisting(names, Type.LIST);
+    private static void multiPop(Call call) {
+        MultiPop pop = MultiPop.parse(call, Type.LIST, "LEFT", "RIGHT");
+        Item item = pop.item();
         replyWithKey(call, item);
         if (item != null) {
-            popArray(call, item, end, count);
+            popArray(call, item, pop.secondEnd() ? RIGHT : LEFT, pop.count());
         }
     }
 

@@ -28,6 +28,11 @@ public final class Elements {
         return bucket.get(Bytes.concat(prefix, key));
     }
 
+    /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
+    public long valueLength(byte[] key) {
+        return bucket.valueLength(Bytes.concat(prefix, key));
+    }
+
     public void put(byte[] key, byte[] value) {
         bucket.put(Bytes.concat(prefix, key), value);
     }

@@ -185,6 +185,22 @@ public final class Item {
         save();
     }
 
+    /**
+     * Returns a handle on which to build this key's next value while the current one stays
+     * readable. It must be passed to {@link #install}, and never be saved.
+     */
+    public Item draft() {
+        return new Item(database, name, entryKey, null);
+    }
+
+    /** Replaces any value with a {@link #draft}, and removes the deadline. The caller saves. */
+    public void install(Item draft) {
+        reset(draft.type);
+        id = draft.id;
+        size = draft.size;
+        body = draft.body;
+    }
+
     /** Reports a keyspace event; see {@link KeyEvent.Notification}. */
     public void notify(char eventClass, String event) {
         keyspace().events().add(new KeyEvent.Notification(eventClass, event, key()));

@@ -52,6 +52,19 @@ public final class BucketView {
         return read(key, _ -> Bytes.EMPTY) != null;
     }
 
+    /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
+    public long valueLength(byte[] key) {
+        long[] length = {-1};
+        byte[] value =
+                read(
+                        key,
+                        segment -> {
+                            length[0] = segment.byteSize();
+                            return Bytes.EMPTY;
+                        });
+        return value == null ? -1 : Math.max(length[0], value.length);
+    }
+
     /** Returns whether the bucket is stored, or will be created by this round. */
     public boolean exists() {
         return stored != null || hasChanges();
