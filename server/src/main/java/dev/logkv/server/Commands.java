@@ -19,6 +19,7 @@ import dev.logkv.server.data.KeyCommands;
 import dev.logkv.server.data.ListCommands;
 import dev.logkv.server.data.QueueCommands;
 import dev.logkv.server.data.SetCommands;
+import dev.logkv.server.data.SortCommand;
 import dev.logkv.server.data.SortedSetCommands;
 import dev.logkv.server.data.StringCommands;
 import dev.logkv.server.executor.Executor;
@@ -40,6 +41,7 @@ final class Commands {
         DatabaseCommands.declare(table);
         KeyCommands.declare(table);
         ExpiryCommands.declare(table);
+        SortCommand.declare(table);
         StringCommands.declare(table);
         BitCommands.declare(table);
 
