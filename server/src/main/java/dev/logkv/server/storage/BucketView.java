@@ -26,6 +26,12 @@ public final class BucketView {
 
     private final DeletedRanges deleted = new DeletedRanges();
 
+    /**
+     * Ranges in which scans found only pending tombstones. Without these skip hints, each pop of a
+     * queue would step over all earlier pops of the round.
+     */
+    private final DeletedRanges gaps = new DeletedRanges();
+
     /** The same writes in key order. Most rounds never scan, so this is built on demand. */
     private @Nullable TreeMap<byte[], Write> sorted;
 
@@ -101,7 +107,15 @@ public final class BucketView {
             return;
         }
         long bytes = (long) Write.OVERHEAD_BYTES + from.length + (to == null ? 0 : to.length);
-        deleted.add(range, undo -> overlay.beforeChange(undo, bytes));
+        deleted.add(
+                range,
+                undo ->
+                        overlay.beforeChange(
+                                () -> {
+                                    undo.apply();
+                                    gaps.clear();
+                                },
+                                bytes));
         for (byte[] key :
                 List.copyOf(
                         (to == null ? sorted().tailMap(from) : sorted().subMap(from, to))
@@ -119,6 +133,9 @@ public final class BucketView {
     }
 
     private void set(Bytes key, @Nullable Write write) {
+        if (!gaps.isEmpty() && (write == null || write.value() != null)) {
+            gaps.exclude(key.array());
+        }
         if (write == null) {
             writes.remove(key);
             if (sorted != null) {
@@ -161,6 +178,10 @@ public final class BucketView {
             overlay.countAccess();
         }
         return range;
+    }
+
+    DeletedRanges gaps() {
+        return gaps;
     }
 
     @Nullable Cursor scanStored(Range range) {

@@ -20,6 +20,23 @@ final class DeletedRanges {
                 : null;
     }
 
+    /** Returns the range that contains the start of a scan in its direction, or null. */
+    @Nullable Range coveringStartOf(Range scan) {
+        if (!scan.isReversed()) {
+            return covering(startOf(scan));
+        }
+        byte[] end = scan.to();
+        Map.Entry<byte[], Range> candidate =
+                end == null ? byStart.lastEntry() : byStart.lowerEntry(end);
+        if (candidate == null) {
+            return null;
+        }
+        byte[] to = candidate.getValue().to();
+        return to == null || (end != null && Arrays.compareUnsigned(to, end) >= 0)
+                ? candidate.getValue()
+                : null;
+    }
+
     /**
      * Adds a non-empty range, merging it with those that it overlaps.
      *
@@ -41,6 +58,23 @@ final class DeletedRanges {
                 });
         merged.keySet().forEach(byStart::remove);
         byStart.put(from, Range.of(from, to));
+    }
+
+    /** Takes one key out of the union. */
+    void exclude(byte[] key) {
+        Range range = covering(key);
+        if (range != null) {
+            byStart.remove(startOf(range));
+            for (Range part : List.of(Range.of(range.from(), key), range.after(key))) {
+                if (part.contains(startOf(part))) {
+                    byStart.put(startOf(part), part);
+                }
+            }
+        }
+    }
+
+    void clear() {
+        byStart.clear();
     }
 
     boolean isEmpty() {

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * caller may write to keys outside its range and to keys that it has returned. Not thread-safe.
  */
 public final class Scan implements AutoCloseable {
+
+    /** Stepping over this many pending tombstones to the first entry records a gap. */
+    private static final int GAP_TOMBSTONES_MIN = 2;
+
     private final BucketView view;
     private final Overlay overlay;
     private final Range range;
@@ -30,49 +34,30 @@ public final class Scan implements AutoCloseable {
     /** The current value, or null if it is at the cursor. */
     private byte @Nullable [] value;
 
+    private boolean started;
+    private long tombstones;
+
     Scan(BucketView view, Overlay overlay, Range range, int prefixBytes) {
         this.view = view;
         this.overlay = overlay;
         this.range = range;
         this.prefixBytes = prefixBytes;
-        NavigableMap<byte[], Write> writes = view.sorted();
-        if (range.isReversed()) {
-            byte[] to = range.to();
-            setPending(to == null ? writes.lastEntry() : writes.lowerEntry(to));
+        Range gap = view.gaps().coveringStartOf(range);
+        if (gap == null) {
+            seek(range);
         } else {
-            setPending(writes.ceilingEntry(DeletedRanges.startOf(range)));
+            skip(gap);
         }
-        cursor = view.scanStored(range);
     }
 
     /** Advances to the next entry. Returns false if there is none. */
     public boolean next() {
-        while (true) {
-            byte[] stored = peekStored();
-            Write write = pending;
-            if (stored != null && (write == null || precedes(stored, write.key()))) {
-                storedKey = null;
-                key = stored;
-                value = null;
-                return true;
-            }
-            if (write == null) {
-                return false;
-            }
-            if (Arrays.equals(stored, write.key())) {
-                storedKey = null;
-            }
-            overlay.countAccess();
-            key = write.key();
-            value = write.value();
-            setPending(
-                    range.isReversed()
-                            ? view.sorted().lowerEntry(key)
-                            : view.sorted().higherEntry(key));
-            if (value != null) {
-                return true;
-            }
+        boolean found = advance();
+        if (!started && tombstones >= GAP_TOMBSTONES_MIN) {
+            view.gaps().add(found ? beforeKey() : Range.of(range.from(), range.to()), _ -> {});
         }
+        started = true;
+        return found;
     }
 
     public byte[] key() {
@@ -92,6 +77,60 @@ public final class Scan implements AutoCloseable {
         }
     }
 
+    private boolean advance() {
+        while (true) {
+            byte[] stored = peekStored();
+            Write write = pending;
+            if (stored != null && (write == null || precedes(stored, write.key()))) {
+                storedKey = null;
+                key = stored;
+                value = null;
+                return true;
+            }
+            if (write == null) {
+                return false;
+            }
+            Range gap = write.value() == null ? view.gaps().covering(write.key()) : null;
+            if (gap != null) {
+                tombstones += GAP_TOMBSTONES_MIN;
+                skip(gap);
+                continue;
+            }
+            if (Arrays.equals(stored, write.key())) {
+                storedKey = null;
+            }
+            overlay.countAccess();
+            key = write.key();
+            value = write.value();
+            setPending(
+                    range.isReversed()
+                            ? view.sorted().lowerEntry(key)
+                            : view.sorted().higherEntry(key));
+            if (value != null) {
+                return true;
+            }
+            tombstones++;
+        }
+    }
+
+    private void skip(Range gap) {
+        overlay.countAccess();
+        close();
+        storedKey = null;
+        seek(beyond(gap));
+    }
+
+    private void seek(Range rest) {
+        NavigableMap<byte[], Write> writes = view.sorted();
+        if (rest.isReversed()) {
+            byte[] to = rest.to();
+            setPending(to == null ? writes.lastEntry() : writes.lowerEntry(to));
+        } else {
+            setPending(writes.ceilingEntry(DeletedRanges.startOf(rest)));
+        }
+        cursor = view.scanStored(rest);
+    }
+
     private byte @Nullable [] peekStored() {
         while (storedKey == null && cursor != null) {
             if (!cursor.next()) {
@@ -103,20 +142,28 @@ public final class Scan implements AutoCloseable {
             if (deleted == null) {
                 storedKey = candidate;
             } else {
-                seekPast(deleted);
+                close();
+                cursor = view.scanStored(beyond(deleted));
             }
         }
         return storedKey;
     }
 
-    private void seekPast(Range deleted) {
-        close();
-        byte[] to = deleted.to();
+    /** Returns what is left of the scan's range after another range. */
+    private Range beyond(Range skipped) {
+        byte[] to = skipped.to();
         if (range.isReversed()) {
-            cursor = view.scanStored(range.after(DeletedRanges.startOf(deleted)));
-        } else if (to != null) {
-            cursor = view.scanStored(Range.of(to, range.to()));
+            return range.after(DeletedRanges.startOf(skipped));
         }
+        // In reverse, nothing precedes the empty key, not even a pending write.
+        return to == null ? Range.to(Bytes.EMPTY).reversed() : Range.of(to, range.to());
+    }
+
+    /** Returns the part of the range that the scan has passed before the current key. */
+    private Range beforeKey() {
+        return range.isReversed()
+                ? Range.of(range.from(), range.to()).after(key)
+                : Range.of(range.from(), key);
     }
 
     private boolean precedes(byte[] first, byte[] second) {

@@ -43,6 +43,23 @@ class OverlayTest {
     }
 
     @Test
+    void scan_afterManyPopsInOneRound_skipsTheirTombstones() {
+        for (long i = 0; i < 4_000; i++) {
+            store.bucket("b").put(Bytes.ofLong(i), Bytes.EMPTY);
+        }
+        overlay.begin();
+        for (long i = 0; i < 2_000; i++) {
+            assertThat(pop(Range.all())).isEqualTo(Bytes.ofLong(i));
+            assertThat(pop(Range.all().reversed())).isEqualTo(Bytes.ofLong(3_999 - i));
+            overlay.bucket("b").put(Bytes.ofLong(i / 2), Bytes.EMPTY);
+            assertThat(pop(Range.all())).isEqualTo(Bytes.ofLong(i / 2));
+        }
+        overlay.release();
+
+        assertThat(overlay.accesses()).isLessThan(6_000 * 10);
+    }
+
+    @Test
     void put_pastTheLimitOfTheOutermostSavepoint_abortsAndLeavesEarlierCommands() {
         BucketView bucket = overlay.bucket("b");
         overlay.begin();
@@ -86,6 +103,14 @@ class OverlayTest {
         assertThat(overlay.bucket("b").contains(new byte[] {1})).isTrue();
     }
 
+    private byte[] pop(Range range) {
+        try (Scan scan = overlay.bucket("b").scan(range)) {
+            assertThat(scan.next()).isTrue();
+            overlay.bucket("b").delete(scan.key());
+            return scan.key();
+        }
+    }
+
     private void savepoint(Random random, int depth) {
         var before = new TreeMap<>(model);
         long bytes = overlay.bytes();
@@ -121,6 +146,17 @@ class OverlayTest {
             case 3, 4 -> assertThat(bucket.get(key)).isEqualTo(model.get(key));
             case 5 -> assertScan(range);
             case 6 -> assertScan(range.reversed());
+            case 7, 8 -> {
+                for (int i = 0; i < 3 && !model.isEmpty(); i++) {
+                    Range all = key.length % 2 == 0 ? Range.all() : Range.all().reversed();
+                    assertThat(pop(all))
+                            .isEqualTo(
+                                    (all.isReversed()
+                                                    ? model.pollLastEntry()
+                                                    : model.pollFirstEntry())
+                                            .getKey());
+                }
+            }
             case 14, 15 -> savepoint(random, depth + 1);
             default -> {
                 byte[] value = Bytes.ofLong(random.nextLong());
