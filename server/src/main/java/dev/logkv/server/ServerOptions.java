@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link LogKVServer}. Immutable and thread-safe. */
@@ -27,6 +28,7 @@ public final class ServerOptions {
     private final @Nullable Password password;
     private final int clientsMax;
     private final long memoryBytes;
+    private final long roundNanosMax;
     private final InstantSource clock;
 
     private ServerOptions(Builder builder) {
@@ -36,6 +38,7 @@ public final class ServerOptions {
         password = builder.password;
         clientsMax = builder.clientsMax;
         memoryBytes = builder.memoryBytes;
+        roundNanosMax = builder.roundNanosMax;
         clock = builder.clock;
     }
 
@@ -72,7 +75,7 @@ public final class ServerOptions {
     }
 
     Limits limits() {
-        return Limits.of(clientsMax, memoryBytes);
+        return Limits.of(clientsMax, memoryBytes, roundNanosMax);
     }
 
     InstantSource clock() {
@@ -87,6 +90,7 @@ public final class ServerOptions {
         private @Nullable Password password;
         private int clientsMax = 16_384;
         private long memoryBytes = Runtime.getRuntime().maxMemory();
+        private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
         private InstantSource clock = InstantSource.system();
 
         private Builder() {}
@@ -133,6 +137,12 @@ public final class ServerOptions {
          */
         public Builder memoryBytes(long bytes) {
             memoryBytes = checked("memoryBytes", bytes, MEMORY_BYTES_MIN, Long.MAX_VALUE);
+            return this;
+        }
+
+        /** Lifts the time limit of a round, so that a test determines which commands share one. */
+        Builder untimedRounds() {
+            roundNanosMax = Long.MAX_VALUE;
             return this;
         }
 

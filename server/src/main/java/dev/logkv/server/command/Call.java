@@ -208,6 +208,7 @@ public final class Call {
     public @Nullable Item awaitFirst(List<byte[]> names, Type type, long timeoutMillis) {
         Item item = firstExisting(readyKey == null ? names : List.of(readyKey.name()), type);
         if (item == null) {
+            reserve((long) names.size() * Caller.REGISTRATION_BYTES);
             wait =
                     new Wait(
                             names.stream().map(name -> new Key(caller.database(), name)).toList(),

@@ -69,7 +69,9 @@ public final class BlockedClients {
         executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, 1);
         for (Key key : condition.keys()) {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
-            client.register(key.name(), 1);
+        }
+        for (byte[] argument : request) {
+            client.register(argument, 1);
         }
     }
 
@@ -84,8 +86,10 @@ public final class BlockedClients {
         if (blocked.timer() != null) {
             blocked.timer().cancel(false);
         }
+        for (byte[] argument : blocked.request()) {
+            client.register(argument, -1);
+        }
         for (Key key : blocked.condition().keys()) {
-            client.register(key.name(), -1);
             byKey.computeIfPresent(
                     key,
                     (_, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
@@ -101,6 +105,10 @@ public final class BlockedClients {
 
     void replaced(int database) {
         byKey.keySet().stream().filter(key -> key.database() == database).forEach(changed::add);
+    }
+
+    void recheckAll() {
+        changed.addAll(byKey.keySet());
     }
 
     boolean hasChangedKeys() {

@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one connection. Transports report to it; commands change its session state. */
 public final class Client implements Caller {
-
-    /** The estimated heap overhead of a subscription or a watched key. */
-    public static final int REGISTRATION_BYTES = 256;
-
     private final long id;
     private final long connectedMillis;
     private final Executor executor;

@@ -176,12 +176,19 @@ public final class Clients {
         statistics.add(Statistics.Counter.TOTAL_NET_OUTPUT_BYTES, bytes);
     }
 
-    private void killForOutput(Client client) {
+    Limits limits() {
+        return limits;
+    }
+
+    void killForOutput(Client client) {
+        if (!byId.containsKey(client.id())) {
+            return;
+        }
         LOG.log(
                 System.Logger.Level.WARNING,
                 String.format(
                         Locale.ROOT,
-                        "closing the connection from %s: it has left %,d bytes of output unread; the limits are %,d per client and %,d in total",
+                        "closing the connection from %s: it cannot keep up with its output, of which %,d bytes are unread; the limits are %,d per client and %,d in total",
                         client.transport.remoteAddress(),
                         client.unreadBytes,
                         limits.clientOutputBytesMax(),

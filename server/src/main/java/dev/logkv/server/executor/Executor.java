@@ -7,6 +7,7 @@ import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.storage.Committer;
+import dev.logkv.server.storage.Effects;
 import dev.logkv.server.storage.Overlay;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -25,10 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Executor {
 
-    // A round ends after the command that reaches one of these bounds.
+    // A round ends after the command that reaches one of these bounds, or its time limit.
     private static final int ROUND_COMMANDS_MAX = 1024;
     private static final long ROUND_BYTES_MAX = 1 << 20;
-    private static final long ROUND_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A client with more requests yields to the others after this many. */
     private static final int TURN_COMMANDS_MAX = 64;
@@ -70,6 +70,7 @@ public final class Executor {
     private boolean stopping;
     private boolean sweepDue;
     private boolean lastRoundSwept;
+    private boolean roundHasEffects;
     private int roundCommands;
     private long roundStartNanos;
 
@@ -307,7 +308,9 @@ public final class Executor {
         } catch (RuntimeException | Error e) {
             failures.ofCommand(e);
         }
-        CompletableFuture<@Nullable Void> commit = committer.commit(keyspace.overlay().drain());
+        Effects effects = keyspace.overlay().drain();
+        roundHasEffects = !effects.buckets().isEmpty();
+        CompletableFuture<@Nullable Void> commit = committer.commit(effects);
         var _ =
                 commit.isDone()
                         ? commit.whenComplete((_, failure) -> endRound(failure))
@@ -336,10 +339,10 @@ public final class Executor {
         boolean mayHaveMore = true;
         for (int i = 0; i < TURN_COMMANDS_MAX && mayHaveMore && hasRoom(); i++) {
             mayHaveMore = !client.ended && !client.isWaiting() && runNext(client);
+            clients.limitInput(client, this::disconnect);
             runPendingWork();
         }
         client.ready = false;
-        clients.limitInput(client, this::disconnect);
         if (mayHaveMore || !client.reading || (client.inputEnded && client.isWaiting())) {
             wake(client);
         }
@@ -370,7 +373,7 @@ public final class Executor {
 
     private boolean hasRoom() {
         return roundCommands < ROUND_COMMANDS_MAX
-                && timer.nanos() - roundStartNanos < ROUND_NANOS_MAX
+                && timer.nanos() - roundStartNanos < limits.roundNanosMax()
                 && keyspace.overlay().bytes() < roundBytesMax
                 && outbox.bytes() < roundBytesMax;
     }
@@ -384,6 +387,9 @@ public final class Executor {
             // Some client has lost a reply, and would take the next one for it.
             failures.ofCommand(e);
             clients.all().forEach(clients::kill);
+        }
+        if (failure != null && roundHasEffects) {
+            blocked.recheckAll(); // elements that the round had popped are back
         }
         sweepDue &= failure == null;
         busy =

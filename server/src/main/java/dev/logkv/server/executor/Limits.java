@@ -9,20 +9,27 @@ package dev.logkv.server.executor;
  * @param commandBytesMax each of: what one client has sent or queued, what one command or
  *     transaction writes, its working memory, and its reply
  * @param totalBytesMax each of: the input of all clients, and their unread output
+ * @param roundNanosMax the time after which a round starts no further command
  */
-public record Limits(int clientsMax, int bulkBytesMax, int commandBytesMax, long totalBytesMax) {
+public record Limits(
+        int clientsMax,
+        int bulkBytesMax,
+        int commandBytesMax,
+        long totalBytesMax,
+        long roundNanosMax) {
 
     /** Redis's limit for a string. */
     private static final int BULK_BYTES_MAX = 512 << 20;
 
     private static final int COMMAND_BYTES_MAX = 1 << 30;
 
-    public static Limits of(int clientsMax, long memoryBytes) {
+    public static Limits of(int clientsMax, long memoryBytes, long roundNanosMax) {
         return new Limits(
                 clientsMax,
                 (int) Math.min(memoryBytes / 12, BULK_BYTES_MAX),
                 (int) Math.min(memoryBytes / 11, COMMAND_BYTES_MAX),
-                memoryBytes / 4);
+                memoryBytes / 4,
+                roundNanosMax);
     }
 
     /**

@@ -28,6 +28,9 @@ final class Outbox {
 
     private record Close(Client client) implements Output {}
 
+    /** The estimated heap overhead of a queued message. */
+    static final int MESSAGE_BYTES = 320;
+
     private static final byte[] PUSH = {'>'};
     private static final byte[] ARRAY = {'*'};
 
@@ -37,6 +40,7 @@ final class Outbox {
     private final List<Output> outputs = new ArrayList<>();
     private final List<Client> written = new ArrayList<>();
     private long messageBytes;
+    private long messages;
     private boolean dependent;
 
     Outbox(Clients clients, Statistics statistics, int replyBytesMax) {
@@ -89,12 +93,17 @@ final class Outbox {
     }
 
     /**
-     * Queues an out-of-band message.
+     * Queues an out-of-band message. One command can cause more keyspace notifications than fit in
+     * memory; the receivers of the excess are disconnected, like those that read too slowly.
      *
      * @param receivers an immutable list
      * @param parts the encoded message without its first byte, which depends on the protocol
      */
     void message(List<Client> receivers, byte[]... parts) {
+        if (++messages > clients.limits().clientOutputBytesMax() / MESSAGE_BYTES) {
+            receivers.forEach(clients::killForOutput);
+            return;
+        }
         outputs.add(new Message(receivers, parts, dependent));
         messageBytes += RequestParser.heapBytes(parts);
     }
@@ -139,6 +148,7 @@ final class Outbox {
             outputs.clear();
             replies.clear();
             messageBytes = 0;
+            messages = 0;
         }
     }
 

@@ -66,6 +66,7 @@ public final class PubSub {
                         ? List.of(
                                 new Audience("smessage", null, shardChannels.subscribers(channel)))
                         : audiences(channel);
+        call.keyspace().overlay().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);
         call.defer(() -> deliver(audiences, channel, payload));
         return audiences.stream().mapToLong(audience -> audience.clients().size()).sum();
     }

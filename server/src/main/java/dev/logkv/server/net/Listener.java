@@ -86,6 +86,9 @@ public final class Listener {
 
     /** Closes all connections, after a bounded wait for their output to be sent. */
     public void closeConnections() {
+        connections.forEach(
+                channel ->
+                        channel.pipeline().fireUserEventTriggered(SocketTransport.Event.STOPPING));
         connections
                 .writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);

@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects a socket to its {@link Client}. Confined to the event loop. */
 final class SocketTransport extends ChannelInboundHandlerAdapter implements Transport {
+
+    enum Event {
+        /** The server stops, so all output must be handed to Netty. */
+        STOPPING
+    }
+
     private static final System.Logger LOG = System.getLogger(SocketTransport.class.getName());
 
     /**
@@ -34,6 +40,7 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
     private final Executor executor;
     private @Nullable Client client;
     private @Nullable ByteBuf piece;
+    private int piecesInFlight;
     private boolean closing;
     private boolean inputEnded;
 
@@ -63,7 +70,9 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
+        if (event == Event.STOPPING) {
+            sendPiece();
+        } else if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
             if (channel.isOutputShutdown()) {
                 abort();
@@ -105,19 +114,30 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
             piece.writeBytes(bytes, from + done, part);
             done += part;
             if (piece.writerIndex() == PIECE_BYTES) {
-                flush();
+                sendPiece();
             }
         }
     }
 
+    /**
+     * While the socket is full, output accumulates in the current piece. Otherwise each small
+     * message would retain a buffer and a promise, which the limits for output do not count.
+     */
     @Override
     public void flush() {
+        if (piecesInFlight == 0) {
+            sendPiece();
+        }
+    }
+
+    private void sendPiece() {
         ByteBuf output = piece;
         if (output == null) {
             return;
         }
         piece = null;
         int bytes = output.readableBytes();
+        piecesInFlight++;
         ChannelFuture written = channel.writeAndFlush(output);
         if (written.isDone()) {
             sent(written, bytes);
@@ -127,10 +147,12 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
     }
 
     private void sent(ChannelFuture written, int bytes) {
+        piecesInFlight--;
         if (!written.isSuccess()) {
             abort(); // later output must not follow a gap
         } else if (client != null) {
             client.sent(bytes);
+            flush();
         }
     }
 
@@ -141,7 +163,7 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
 
     @Override
     public void close() {
-        flush();
+        sendPiece();
         closing = true;
         setReading(true);
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> linger());

@@ -36,6 +36,7 @@ public final class Overlay {
     private long serial;
     private long bytes;
     private long workingBytes;
+    private long retainedBytes;
     private long accesses;
     private boolean grows;
 
@@ -76,8 +77,11 @@ public final class Overlay {
 
     /** Opens a savepoint, which {@link #release} or {@link #rollBack} must close. */
     public void begin() {
+        if (savepoints.isEmpty()) {
+            retainedBytes = 0;
+        }
         savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows));
-        workingBytes = 0;
+        workingBytes = retainedBytes;
     }
 
     /** Closes the innermost savepoint and keeps its writes. */
@@ -107,6 +111,12 @@ public final class Overlay {
     public void reserve(long moreBytes) {
         workingBytes += moreBytes;
         checkFits(workingBytes, "the memory that the command needs");
+    }
+
+    /** Like {@link #reserve}, for memory that is in use until the outermost savepoint closes. */
+    public void retain(long moreBytes) {
+        retainedBytes += moreBytes;
+        reserve(moreBytes);
     }
 
     /** Records that a command that can add data has written; see {@link Effects#grows}. */

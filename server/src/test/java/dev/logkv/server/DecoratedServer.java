@@ -1,0 +1,46 @@
+package dev.logkv.server;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.storage.Committer;
+import dev.logkv.server.storage.Effects;
+import java.util.concurrent.CompletableFuture;
+
+/** Starts servers whose commits a test intercepts. */
+public final class DecoratedServer {
+
+    /** Takes the place of {@link Committer#commit}. */
+    public interface Interceptor {
+        CompletableFuture<Void> commit(Effects effects, Committer real);
+    }
+
+    private DecoratedServer() {}
+
+    /**
+     * Starts a server.
+     *
+     * @param bytesMax lowers {@link Committer#bytesMax}
+     */
+    public static LogKVServer start(
+            LogKV store, ServerOptions options, long bytesMax, Interceptor interceptor) {
+        return LogKVServer.start(
+                store, options, real -> new Decorator(real, bytesMax, interceptor));
+    }
+
+    private record Decorator(Committer real, long lowerBytesMax, Interceptor interceptor)
+            implements Committer {
+        @Override
+        public long bytesMax() {
+            return Math.min(lowerBytesMax, real.bytesMax());
+        }
+
+        @Override
+        public boolean hasRoomFor(long bytes) {
+            return real.hasRoomFor(bytes);
+        }
+
+        @Override
+        public CompletableFuture<Void> commit(Effects effects) {
+            return interceptor.commit(effects, real);
+        }
+    }
+}
