@@ -1,0 +1,74 @@
+package dev.logkv.server.failure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.testkit.Faults;
+import dev.logkv.testkit.FileOperation;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests a server whose store is corrupt or has failed. */
+class StoreFailureTest extends StoreFailureSuite {
+    private static final int KEYS = 2_000;
+
+    @Test
+    void get_corruptTable_namesTheFileWhileOtherKeysAreServed() throws IOException {
+        start(false);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(client.call("SET", "key:" + i, "value:" + i)).isEqualTo("+OK");
+        }
+        store.compact();
+        stop();
+        String table = corruptTheOnlyTable();
+        start(false);
+
+        int corrupt = 0;
+        for (int i = 0; i < KEYS; i++) {
+            String reply = client.run("GET key:" + i);
+            if (!reply.equals("value:" + i)) {
+                assertThat(reply).startsWith("-CORRUPT ").contains(table);
+                corrupt++;
+            }
+        }
+        assertThat(corrupt).isBetween(1, KEYS / 2);
+        assertReply("KEYS *").startsWith("-CORRUPT ").contains(table);
+        assertReply("KV.PUT bucket key value").isEqualTo("+OK");
+    }
+
+    @Test
+    void commands_afterAFailedSync_readsWorkAndWritesNameTheCause() {
+        start(true);
+        assertReply("SET key value").isEqualTo("+OK");
+        assertReply("SET expiring value PX 1000").isEqualTo("+OK");
+        simulated.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+        assertReply("SET other value")
+                .startsWith("-IOERR ")
+                .contains("could not be synced")
+                .endsWith("the write may or may not have been stored");
+
+        assertReply("SET key changed").startsWith("-MISCONF ").contains("could not be synced");
+        assertReply("DEL key").startsWith("-MISCONF ");
+        assertReply("GET key").isEqualTo("value");
+        millis.addAndGet(2_000);
+        for (int i = 0; i < 3; i++) {
+            assertReply("MGET expiring key").isEqualTo("[nil, value]");
+            assertReply("TTL expiring").isEqualTo(":-2");
+        }
+    }
+
+    /** Overwrites a few bytes in the middle of the table, and returns its name. */
+    private String corruptTheOnlyTable() throws IOException {
+        try (Directory files = simulated.openDirectory(directory)) {
+            var tables = files.list().stream().filter(name -> name.endsWith(".table")).toList();
+            assertThat(tables).as("the tables among %s", files.list()).hasSize(1);
+            try (StoreFile file = files.open(tables.getFirst())) {
+                file.write(file.size() / 2, MemorySegment.ofArray(new byte[] {-1, 0, -1, 0}));
+            }
+            return tables.getFirst();
+        }
+    }
+}
