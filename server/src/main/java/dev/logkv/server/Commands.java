@@ -17,6 +17,7 @@ import dev.logkv.server.data.ExpiryCommands;
 import dev.logkv.server.data.HashCommands;
 import dev.logkv.server.data.KeyCommands;
 import dev.logkv.server.data.ListCommands;
+import dev.logkv.server.data.MemoryCommand;
 import dev.logkv.server.data.QueueCommands;
 import dev.logkv.server.data.SetCommands;
 import dev.logkv.server.data.SortCommand;
@@ -40,6 +41,7 @@ final class Commands {
 
         DatabaseCommands.declare(table);
         KeyCommands.declare(table);
+        MemoryCommand.declare(table);
         ExpiryCommands.declare(table);
         SortCommand.declare(table);
         StringCommands.declare(table);

@@ -1,0 +1,77 @@
+package dev.logkv.server.data;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.type.HashValue;
+import dev.logkv.server.type.ListEnd;
+import dev.logkv.server.type.ListValue;
+import dev.logkv.server.type.MemberTable;
+import dev.logkv.server.type.SetValue;
+import dev.logkv.server.type.SortedSetValue;
+import java.util.LongSummaryStatistics;
+
+/**
+ * {@code MEMORY USAGE}: the bytes of a key's name and content, without the overhead of storing
+ * them. For a collection, it extrapolates from the first elements.
+ */
+public final class MemoryCommand {
+    private static final int DEFAULT_SAMPLES = 5;
+
+    private MemoryCommand() {}
+
+    public static void declare(CommandTable table) {
+        table.group(Group.SERVER)
+                .read("memory|usage", -3, "key [SAMPLES count]", MemoryCommand::usage)
+                .with(KeyPositions.range(2, 2, 1));
+    }
+
+    private static void usage(Call call) {
+        long samples = DEFAULT_SAMPLES;
+        for (int i = 3; i < call.count(); i += 2) {
+            samples = call.keyword(i).equals("SAMPLES") ? call.integer(i + 1) : -1;
+            if (samples < 0) {
+                throw CommandException.syntax();
+            }
+        }
+        Item item = call.item(2);
+        if (item.exists()) {
+            long count = samples == 0 ? item.size() : Math.min(samples, item.size());
+            call.reply()
+                    .integer(item.name().length + Math.round(item.size() * unitBytes(item, count)));
+        } else {
+            call.reply().nil();
+        }
+    }
+
+    /** Returns the mean length of the units that the item's size counts. */
+    private static double unitBytes(Item item, long samples) {
+        return switch (item.type()) {
+            case NONE, STRING -> 1;
+            case LIST -> meanBytes(new ListValue(item), samples);
+            case HASH -> meanBytes(new HashValue(item), samples, true);
+            case SET -> meanBytes(new SetValue(item), samples, false);
+            case ZSET -> meanBytes(new SortedSetValue(item), samples, false) + Double.BYTES;
+        };
+    }
+
+    private static double meanBytes(ListValue list, long samples) {
+        var lengths = new LongSummaryStatistics();
+        list.forEach(0, samples, ListEnd.LEFT, (_, _, length) -> lengths.accept(length));
+        return lengths.getAverage();
+    }
+
+    private static double meanBytes(MemberTable table, long samples, boolean withValues) {
+        var lengths = new LongSummaryStatistics();
+        table.forEachWhile(
+                entry -> {
+                    byte[] member = entry.member();
+                    lengths.accept(member.length + (withValues ? table.valueLength(member) : 0));
+                    return lengths.getCount() < samples;
+                });
+        return lengths.getAverage();
+    }
+}

@@ -1,0 +1,52 @@
+package dev.logkv.server.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.testing.TestServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests replies that matter in the comparisons with Redis, without needing Redis. */
+class RedisRepliesTest {
+    @RegisterExtension private final TestServer server = new TestServer();
+
+    @Test
+    void memoryUsage_ofEachType_countsNameAndContent() {
+        server.run("SET s 12345");
+        server.run("HSET h f1 abc f2 defgh");
+        server.run("SADD e ab cdef");
+        server.run("ZADD z 1 ab 2 cdef");
+
+        server.expect("MEMORY USAGE s", ":6");
+        server.expect("MEMORY USAGE h", ":13");
+        server.expect("MEMORY USAGE e", ":7");
+        server.expect("MEMORY USAGE z", ":23");
+        server.expect("MEMORY USAGE missing", "nil");
+    }
+
+    @Test
+    void memoryUsage_withSamples_extrapolatesFromTheFirstElements() {
+        server.run("RPUSH l a b c d e ffffff");
+
+        server.expect("MEMORY USAGE l", ":7");
+        server.expect("MEMORY USAGE l SAMPLES 0", ":12");
+        server.expect("MEMORY USAGE l SAMPLES 100", ":12");
+        server.expect("MEMORY USAGE l SAMPLES -1", "-ERR syntax error");
+        server.expect("MEMORY USAGE l SAMPLES", "-ERR syntax error");
+    }
+
+    @Test
+    void keys_patternThatRedisGivesUpOn_matches() {
+        server.client().call("MSET", "", "1", "a".repeat(2000), "2");
+
+        server.expect("KEYS " + "*?".repeat(2000), "[" + "a".repeat(2000) + "]");
+        server.client().call("DEL", "a".repeat(2000));
+        assertThat(server.client().list("KEYS", "**")).containsExactly("");
+    }
+
+    @Test
+    void blockingPop_timeoutBeyond64Bits_isOutOfRange() {
+        server.expect("BLPOP l 1e17", "-ERR timeout is out of range");
+        server.expect("BLPOP l -1", "-ERR timeout is negative");
+    }
+}
