@@ -1,0 +1,188 @@
+package dev.logkv.server.conformance;
+
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.testing.RespClient.Aggregate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether LogKV's reply agrees with Redis's. Replies must be identical, including their
+ * types and error texts, except where Redis leaves them unspecified.
+ */
+final class Oracle {
+    private static final Set<String> SCANS = Set.of("SCAN", "HSCAN", "SSCAN", "ZSCAN");
+
+    private static final Pattern ERROR = Pattern.compile("-[A-Z]+ ");
+
+    /** How far the two servers' clock readings for one request may be apart. */
+    private static final long SKEW_SECONDS_MAX = 60;
+
+    private Oracle() {}
+
+    /** Returns whether Redis specifies the effects of a request. */
+    static boolean covers(Request request) {
+        return !(sortsWithTies(request) && request.has("STORE"));
+    }
+
+    /** Returns the requests that must directly precede one, for {@link #agree}. */
+    static List<Request> probes(Request request) {
+        String key = request.word(1);
+        return switch (request.name()) {
+            case "RANDOMKEY" -> List.of(Request.of("KEYS", "*"));
+            case "SPOP", "SRANDMEMBER" -> List.of(Request.of("SMEMBERS", key));
+            case "HRANDFIELD" ->
+                    List.of(Request.of(request.has("WITHVALUES") ? "HGETALL" : "HKEYS", key));
+            case "ZRANDMEMBER" ->
+                    List.of(
+                            request.has("WITHSCORES")
+                                    ? Request.of("ZRANGE", key, "0", "-1", "WITHSCORES")
+                                    : Request.of("ZRANGE", key, "0", "-1"));
+            case "SORT", "SORT_RO" ->
+                    request.has("ALPHA")
+                            ? List.of(Request.of("TYPE", key), Request.of("SORT", key, "BY", "-"))
+                            : List.of(Request.of("TYPE", key));
+            default -> List.of();
+        };
+    }
+
+    /** A scan must be completed, and a random pop mirrored, before any other request runs. */
+    static boolean endsBatch(Request request) {
+        return isScan(request) || request.name().equals("SPOP");
+    }
+
+    static boolean isScan(Request request) {
+        return SCANS.contains(request.name());
+    }
+
+    static boolean isError(Object reply) {
+        return reply instanceof String text && ERROR.matcher(text).lookingAt();
+    }
+
+    /**
+     * Compares two replies. For a scan, they are the elements of all pages.
+     *
+     * @param probe Redis's reply to the preceding request
+     */
+    static boolean agree(Request request, Object redis, Object logkv, Object probe) {
+        if (redis.equals(logkv)) {
+            return true;
+        }
+        if (isError(redis) || isError(logkv)) {
+            // Redis converts a timeout beyond 64 bits without a check, and finds it negative.
+            return redis.equals("-ERR timeout is negative")
+                    && logkv.equals("-ERR timeout is out of range")
+                    && request.words().stream().anyMatch(w -> Numbers.parseLenient(w) > 9e15);
+        }
+        if (request.name().matches("B?Z.*") && hasNegativeZero(redis, logkv, probe)) {
+            return agree(request, unsigned(redis), unsigned(logkv), unsigned(probe));
+        }
+        boolean sameShape = shape(redis).equals(shape(logkv));
+        return switch (request.name()) {
+            case "KEYS", "HKEYS", "HVALS", "SMEMBERS", "SINTER", "SUNION", "SDIFF" ->
+                    sameShape && sorted(redis, 1).equals(sorted(logkv, 1));
+            case "HGETALL" -> sameShape && sorted(redis, 2).equals(sorted(logkv, 2));
+            case "SCAN", "SSCAN" -> agreeOnScan(request, redis, logkv, 1);
+            case "HSCAN" -> agreeOnScan(request, redis, logkv, 2);
+            case "ZSCAN" -> agreeOnScan(request, withScoresReformatted(redis), logkv, 2);
+            case "RANDOMKEY", "SPOP", "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER" ->
+                    sameShape && isSample(request, logkv, probe);
+            case "TTL" -> sameShape && areClose(redis, logkv, SKEW_SECONDS_MAX);
+            case "PTTL" -> sameShape && areClose(redis, logkv, 1000 * SKEW_SECONDS_MAX);
+            case "OBJECT", "MEMORY" -> sameShape; // the values describe internals
+            case "SORT", "SORT_RO" ->
+                    sortsInAnyOrder(request, probe)
+                            && sameShape
+                            && (request.has("LIMIT") || sorted(redis, 1).equals(sorted(logkv, 1)));
+            default -> false;
+        };
+    }
+
+    /** Returns the strings and numbers of a reply, however deeply they are nested. */
+    static List<String> leaves(Object reply) {
+        return reply instanceof Aggregate aggregate
+                ? aggregate.elements().stream().flatMap(e -> leaves(e).stream()).toList()
+                : List.of(reply.toString());
+    }
+
+    /** Redis leaves elements with equal alphabetic weights in any order. */
+    private static boolean sortsWithTies(Request request) {
+        return request.name().startsWith("SORT") && request.has("BY") && request.has("ALPHA");
+    }
+
+    /** An unsorted set has no order either, and Redis's collation ends at a zero byte. */
+    private static boolean sortsInAnyOrder(Request request, Object probe) {
+        if (request.has("ALPHA")) {
+            return sortsWithTies(request) || probe.toString().contains("\0");
+        }
+        return probe.equals("+set")
+                && IntStream.range(2, request.words().size())
+                        .filter(i -> request.word(i).equalsIgnoreCase("BY"))
+                        .anyMatch(i -> !request.word(i + 1).contains("*"));
+    }
+
+    /** Only Redis may repeat an element. Where a cursor other than 0 starts is unspecified. */
+    private static boolean agreeOnScan(Request request, Object redis, Object logkv, int width) {
+        return !request.word(request.name().equals("SCAN") ? 1 : 2).equals("0")
+                || sorted(redis, width).stream().distinct().toList().equals(sorted(logkv, width));
+    }
+
+    private static boolean isSample(Request request, Object sample, Object population) {
+        int width = request.has("WITHVALUES") || request.has("WITHSCORES") ? 2 : 1;
+        List<List<String>> picks = sorted(sample, width);
+        return new HashSet<>(sorted(population, width)).containsAll(picks)
+                && (request.integer(2) < 0 || new HashSet<>(picks).size() == picks.size());
+    }
+
+    private static boolean areClose(Object redis, Object logkv, long tolerance) {
+        long first = Long.parseLong(redis.toString().substring(1));
+        long second = Long.parseLong(logkv.toString().substring(1));
+        return first >= 0 && second >= 0 && Math.abs(first - second) <= tolerance;
+    }
+
+    private static boolean hasNegativeZero(Object... replies) {
+        return Stream.of(replies).anyMatch(reply -> !reply.equals(unsigned(reply)));
+    }
+
+    /** Whether Redis keeps the sign of a zero score depends on the encoding of the sorted set. */
+    private static Object unsigned(Object reply) {
+        if (reply instanceof Aggregate(char type, List<Object> elements)) {
+            return new Aggregate(type, elements.stream().map(Oracle::unsigned).toList());
+        }
+        return reply.equals("-0") ? "0" : reply.equals(",-0") ? ",0" : reply;
+    }
+
+    /** In a scan of a small sorted set, Redis prints integers above 10^17 without an exponent. */
+    private static Object withScoresReformatted(Object reply) {
+        var elements = new ArrayList<Object>(leaves(reply));
+        for (int i = 1; i < elements.size(); i += 2) {
+            elements.set(i, Numbers.formatDouble(Numbers.parseLenient(elements.get(i).toString())));
+        }
+        return new Aggregate('*', elements);
+    }
+
+    /** Returns the nesting and the sizes of a reply, and whether it is null. */
+    private static Object shape(Object reply) {
+        if (reply instanceof Aggregate(char type, List<Object> elements)) {
+            return List.of(
+                    type,
+                    elements.stream().map(e -> e instanceof Aggregate ? shape(e) : "").toList());
+        }
+        return Set.of("nil", "*nil", "_").contains(reply) ? reply : "";
+    }
+
+    private static List<List<String>> sorted(Object reply, int width) {
+        List<String> leaves = leaves(reply);
+        var tuples = new ArrayList<List<String>>();
+        for (int i = 0; i < leaves.size(); i += width) {
+            tuples.add(leaves.subList(i, Math.min(i + width, leaves.size())));
+        }
+        tuples.sort(Comparator.comparing(List::getFirst));
+        return tuples;
+    }
+}

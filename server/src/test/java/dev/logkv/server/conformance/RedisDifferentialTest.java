@@ -1,0 +1,143 @@
+package dev.logkv.server.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.conformance.Comparison.Mismatch;
+import dev.logkv.server.testing.RespClient;
+import dev.logkv.server.testing.RespClient.Aggregate;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends the same random commands to {@code redis-server} and to LogKV, and compares the replies,
+ * the keyspace notifications and the data. LogKV is restarted after each session of commands, and
+ * the sessions alternate between RESP2 and RESP3.
+ */
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+class RedisDifferentialTest {
+    private static final long SEED = Long.getLong("logkv.redis.seed", 1);
+    private static final long COMMANDS = Long.getLong("logkv.redis.commands", 1_000_000);
+    private static final int SESSION_COMMANDS = 10_000;
+
+    /** The first mismatch of each command or event. The run resumes with empty databases. */
+    private final Map<String, String> mismatches = new LinkedHashMap<>();
+
+    private final Workload workload = new Workload(SEED);
+    private final Set<String> succeeded = new TreeSet<>();
+    private long step;
+
+    @TempDir private Path directory;
+
+    @Test
+    void randomCommands_onBothServers_giveTheSameRepliesEventsAndData() throws IOException {
+        int sessions = 0;
+        try (var redis = new RedisProcess(directory)) {
+            for (; step < COMMANDS; sessions++) {
+                try (LogKV store = open();
+                        LogKVServer server = serve(store)) {
+                    runSession(redis.address(), server.address(), 2 + sessions % 2);
+                    // Recovery finds the session's writes in the log, in a table or compacted.
+                    switch (sessions % 5) {
+                        case 1, 2 -> store.flush();
+                        case 4 -> store.compact();
+                        default -> {}
+                    }
+                }
+            }
+        }
+        System.out.println(
+                String.format(
+                        Locale.ROOT,
+                        "seed %d: %,d commands of %d kinds, %d restarts, %d kinds of mismatch",
+                        SEED,
+                        step,
+                        succeeded.size(),
+                        sessions - 1,
+                        mismatches.size()));
+        assertThat(mismatches).withFailMessage(String.join("\n", mismatches.values())).isEmpty();
+        try (LogKV store = open();
+                LogKVServer server = serve(store);
+                var client = new RespClient(server.address())) {
+            assertThat(dataCommands(client.send("COMMAND").readTree()))
+                    .as("data commands, each of which needs a line in commands.txt")
+                    .contains("get", "object|encoding")
+                    .isSubsetOf(succeeded);
+            deleteEachKey(client);
+            assertThat(List.of("redis.keys", "redis.elements", "redis.expiry"))
+                    .as("buckets after the deletion of each key")
+                    .allMatch(name -> store.bucket(name).first() == null);
+        }
+    }
+
+    private void runSession(InetSocketAddress redis, InetSocketAddress logkv, int protocol) {
+        long end = Math.min(step + SESSION_COMMANDS, COMMANDS);
+        while (step < end) {
+            try (var comparison = new Comparison(redis, logkv, protocol, succeeded)) {
+                comparison.compareData();
+                while (step < end) {
+                    List<Request> batch = workload.next();
+                    step += batch.size();
+                    comparison.run(batch);
+                }
+                comparison.compareData();
+            } catch (Mismatch e) {
+                String place = "seed " + SEED + ", before step " + step + ", RESP" + protocol;
+                mismatches.putIfAbsent(e.subject, place + ": " + e.getMessage());
+                Stream.of(redis, logkv).forEach(RedisDifferentialTest::flushAll);
+            }
+        }
+    }
+
+    private LogKV open() {
+        return LogKV.open(
+                directory.resolve("store"),
+                Options.builder().memoryBudget(1 << 20).segmentBytes(1 << 20).build());
+    }
+
+    private static LogKVServer serve(LogKV store) {
+        return LogKVServer.start(store, ServerOptions.builder().port(0).build());
+    }
+
+    private static void flushAll(InetSocketAddress address) {
+        try (var client = new RespClient(address)) {
+            assertThat(client.run("FLUSHALL")).isEqualTo("+OK");
+        }
+    }
+
+    /** Unlike FLUSHALL, this leaves any element behind that no key refers to. */
+    private static void deleteEachKey(RespClient client) {
+        for (String database : Arguments.DATABASES) {
+            client.call("SELECT", database);
+            client.list("KEYS", "*").forEach(key -> client.call("DEL", key));
+        }
+    }
+
+    /** Returns the commands in a reply to COMMAND that read or write Redis keys. */
+    private static List<String> dataCommands(Object reply) {
+        return ((Aggregate) reply)
+                .elements().stream()
+                        .map(row -> ((Aggregate) row).elements())
+                        .flatMap(
+                                row ->
+                                        row.get(2).toString().matches(".*\\+(readonly|write).*")
+                                                ? Stream.of(row.getFirst().toString())
+                                                : dataCommands(row.getLast()).stream())
+                        .filter(name -> !name.startsWith("kv."))
+                        .toList();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.logkv.server.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.stream.Stream;
+
+/** A {@code redis-server} 7.0 without persistence, on a free loopback port. */
+final class RedisProcess implements AutoCloseable {
+    private final InetSocketAddress address =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+    private final Process process;
+
+    RedisProcess(Path directory) throws IOException {
+        var builder =
+                new ProcessBuilder(
+                        program("redis-server", "redis-server"),
+                        "--bind",
+                        address.getAddress().getHostAddress(),
+                        "--port",
+                        Integer.toString(address.getPort()),
+                        "--save",
+                        "");
+        builder.environment().put("LC_ALL", "C"); // SORT ALPHA follows the locale
+        process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
+        try {
+            awaitReady();
+        } catch (IOException | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Returns the path of a program on the PATH, or fails and names the package that has it. */
+    static String program(String name, String debianPackage) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, name))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new AssertionError(
+                                        name + " is not on the PATH; install " + debianPackage))
+                .toString();
+    }
+
+    static int freePort() {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    InetSocketAddress address() {
+        return address;
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /**
+     * Reads the log up to the end of startup. Redis logs too little afterwards to fill the pipe.
+     */
+    private void awaitReady() throws IOException {
+        BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
+        var log = new ArrayList<String>();
+        String line = output.readLine();
+        for (; line != null && !line.contains("Ready to accept"); line = output.readLine()) {
+            log.add(line);
+        }
+        assertThat(line).withFailMessage("redis-server did not start: %s", log).isNotNull();
+        assertThat(log)
+                .withFailMessage("the reference is redis-server 7.0, but this one logs %s", log)
+                .anyMatch(entry -> entry.contains("version=7.0."));
+    }
+}

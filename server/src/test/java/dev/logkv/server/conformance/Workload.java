@@ -1,0 +1,151 @@
+package dev.logkv.server.conformance;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * An endless, seeded sequence of pipelined batches whose effects do not depend on the clock, and
+ * which neither block nor need much memory.
+ */
+final class Workload {
+    private static final Set<String> TAKE_DURATION = Set.of("EXPIRE", "PEXPIRE", "SETEX", "PSETEX");
+    private static final Set<String> TAKE_TIME_OPTION = Set.of("SET", "GETEX");
+    private static final Set<String> BLOCKING_ON_LIST =
+            Set.of("BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP");
+    private static final Set<String> BLOCKING_ON_ZSET = Set.of("BZPOPMIN", "BZPOPMAX", "BZMPOP");
+
+    /** More than a day, even in milliseconds. */
+    private static final long DURATION_MIN = 100_000_000;
+
+    private static final int PHASE_BATCHES = 200;
+
+    private record Row(Template template, boolean mutable, boolean rare) {}
+
+    private final List<List<Row>> groups = new ArrayList<>();
+    private final Random random;
+    private final Arguments arguments;
+    private List<Row> focus = List.of();
+    private long batches;
+
+    Workload(long seed) {
+        random = new Random(seed);
+        arguments = new Arguments(random);
+        for (String line : Resources.lines("commands.txt")) {
+            if (line.startsWith("=")) {
+                groups.add(new ArrayList<>());
+            } else {
+                Template template = Template.parse(line.replaceFirst("^[!~]+", ""));
+                groups.getLast().add(new Row(template, !line.contains("!"), line.contains("~")));
+            }
+        }
+    }
+
+    /** Returns the next batch, which leaves no transaction open. */
+    List<Request> next() {
+        if (batches++ % PHASE_BATCHES == 0) {
+            arguments.vary();
+            focus = arguments.pick(groups);
+        }
+        var batch = new ArrayList<Request>();
+        int length = random.nextInt(1, arguments.chance(50) ? 4 : 40);
+        int multi = arguments.chance(25) ? random.nextInt(length) : length;
+        boolean watches = arguments.chance(40);
+        for (int i = 0; i < length && (i == 0 || !Oracle.endsBatch(batch.getLast())); i++) {
+            if (watches && multi < length && i == Math.max(0, multi - 2)) {
+                batch.add(arguments.build(Template.parse("WATCH {key}")));
+            }
+            if (i == multi) {
+                batch.add(Request.of("MULTI"));
+            }
+            add(batch, i >= multi);
+        }
+        if (batch.contains(Request.of("MULTI")) || arguments.chance(1)) {
+            batch.add(Request.of(arguments.chance(95) ? "EXEC" : "DISCARD"));
+        }
+        return batch;
+    }
+
+    private void add(List<Request> batch, boolean inTransaction) {
+        Request request = draw(inTransaction);
+        String name = request.name();
+        if (blocks(request) && !inTransaction) {
+            String key = request.word(name.endsWith("MPOP") ? 3 : 1);
+            batch.add(
+                    BLOCKING_ON_LIST.contains(name)
+                            ? Request.of("RPUSH", key, "1")
+                            : Request.of("ZADD", key, "1", "1"));
+        }
+        batch.addAll(Oracle.probes(request));
+        batch.add(request);
+        if (TAKE_DURATION.contains(name) || TAKE_TIME_OPTION.contains(name)) {
+            settleDeadline(batch, request);
+        }
+    }
+
+    /**
+     * Reading a deadline that has passed deletes the key before either server's sweep does. One
+     * that came from a server's clock is replaced by a fixed one.
+     */
+    private static void settleDeadline(List<Request> batch, Request request) {
+        boolean relative = !durations(request).isEmpty();
+        if (relative || request.has("EXAT") || request.has("PXAT")) {
+            batch.add(Request.of("PTTL", request.word(1)));
+        }
+        if (relative) {
+            batch.add(Request.of("EXPIREAT", request.word(1), "" + Arguments.FAR_SECONDS, "XX"));
+        }
+    }
+
+    private Request draw(boolean inTransaction) {
+        while (true) {
+            Row row = arguments.pick(arguments.chance(70) ? focus : arguments.pick(groups));
+            if (row.rare() && !arguments.chance(5)) {
+                continue;
+            }
+            Request request = arguments.build(row.template());
+            // A mutation could make a command wait for a key that has no data.
+            if (row.mutable() && (inTransaction || !blocks(request))) {
+                for (int percent = 10; arguments.chance(percent); percent = 30) {
+                    request = arguments.mutate();
+                }
+            }
+            if (isSafe(request) && Oracle.covers(request)) {
+                return request;
+            }
+        }
+    }
+
+    /** Excludes deadlines that pass during the run, and huge strings and replies. */
+    private static boolean isSafe(Request request) {
+        long second = request.integer(2);
+        return switch (request.name()) {
+            case "SETRANGE" -> second < 1 << 20 || second >= 1 << 29;
+            case "SETBIT" -> second < 1 << 20 || second >= 1L << 32;
+            case "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER" ->
+                    second > -1000 || second == Long.MIN_VALUE;
+            default -> durations(request).stream().allMatch(d -> d <= 0 || d >= DURATION_MIN);
+        };
+    }
+
+    private static List<Long> durations(Request request) {
+        if (TAKE_DURATION.contains(request.name())) {
+            return List.of(request.integer(2));
+        }
+        var durations = new ArrayList<Long>();
+        for (int i = 2;
+                TAKE_TIME_OPTION.contains(request.name()) && i < request.words().size();
+                i++) {
+            if (request.word(i).matches("(?i)[EP]X")) {
+                durations.add(request.integer(i + 1));
+            }
+        }
+        return durations;
+    }
+
+    private static boolean blocks(Request request) {
+        return BLOCKING_ON_LIST.contains(request.name())
+                || BLOCKING_ON_ZSET.contains(request.name());
+    }
+}
