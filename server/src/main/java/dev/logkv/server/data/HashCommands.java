@@ -119,7 +119,7 @@ public final class HashCommands {
         HashValue hash = hash(call);
         long old = Numbers.parseInteger(digits(call, hash), "ERR hash value is not an integer");
         long sum = Numbers.add(old, increment);
-        hash.put(call.argument(2), Numbers.format(sum));
+        hash.put(call.argument(2), Numbers.digits(sum));
         hash.item().save("hincrby");
         call.reply().integer(sum);
     }
@@ -140,7 +140,7 @@ public final class HashCommands {
 
     private static byte[] digits(Call call, HashValue hash) {
         byte[] value = hash.get(call.argument(2));
-        return value == null ? Numbers.format(0) : value;
+        return value == null ? Numbers.digits(0) : value;
     }
 
     private static HashValue hash(Call call) {

@@ -188,7 +188,7 @@ public final class StringCommands {
         Item item = call.item(1, Type.STRING);
         long sum =
                 Numbers.add(Numbers.parseInteger(digits(item), Numbers.NOT_AN_INTEGER), increment);
-        StringValue.update(item, Numbers.format(sum));
+        StringValue.update(item, Numbers.digits(sum));
         item.save("incrby");
         call.reply().integer(sum);
     }
@@ -205,7 +205,7 @@ public final class StringCommands {
 
     /** A string with pages is too long for a number, and its empty body is not one either. */
     private static byte[] digits(Item item) {
-        return item.exists() ? item.body() : Numbers.format(0);
+        return item.exists() ? item.body() : Numbers.digits(0);
     }
 
     private static void store(Item item, byte[] value, long deadline) {

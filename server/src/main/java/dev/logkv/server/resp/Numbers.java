@@ -105,7 +105,7 @@ public final class Numbers {
         }
     }
 
-    public static byte[] format(long value) {
+    public static byte[] digits(long value) {
         return Text.bytes(Long.toString(value));
     }
 
