@@ -26,6 +26,9 @@ public final class StoreCommitter implements Committer {
     private long writtenBytes;
     private long measuredNanos;
 
+    /** Updated by every round, which saves reading the clock for every command. */
+    private boolean stale;
+
     public StoreCommitter(LogKV store, Durability durability) {
         this.store = store;
         this.durability = durability;
@@ -39,26 +42,28 @@ public final class StoreCommitter implements Committer {
 
     @Override
     public boolean hasRoomFor(long bytes) {
-        if (bytes <= headroomBytes - writtenBytes) {
-            return true;
-        }
-        if (writtenBytes > 0 || isStale()) {
+        // A batch that is larger than a log segment needs a little more than twice its size.
+        long needed = 2 * bytes + bytes / 2;
+        if (stale || (writtenBytes > 0 && needed > headroomBytes - writtenBytes)) {
             measure();
         }
-        return bytes <= headroomBytes;
+        return needed <= headroomBytes - writtenBytes;
     }
 
     @Override
     public CompletableFuture<@Nullable Void> commit(Effects effects) {
+        stale |=
+                writtenBytes >= MEASURE_AFTER_BYTES
+                        || System.nanoTime() - measuredNanos >= MEASURE_AFTER_NANOS;
         if (!effects.buckets().isEmpty()) {
             try {
-                if (writtenBytes >= MEASURE_AFTER_BYTES || isStale()) {
-                    measure();
+                if (stale) {
+                    measure(); // on a full disk, this also starts to reclaim what was deleted
                 }
                 write(effects);
                 writtenBytes += effects.bytes();
             } catch (RuntimeException | OutOfMemoryError e) {
-                headroomBytes = 0;
+                stale = true;
                 return CompletableFuture.<@Nullable Void>failedFuture(e);
             }
         }
@@ -98,13 +103,10 @@ public final class StoreCommitter implements Committer {
         }
     }
 
-    private boolean isStale() {
-        return System.nanoTime() - measuredNanos >= MEASURE_AFTER_NANOS;
-    }
-
     private void measure() {
         headroomBytes = store.headroomBytes();
         writtenBytes = 0;
+        stale = false;
         measuredNanos = System.nanoTime();
     }
 }

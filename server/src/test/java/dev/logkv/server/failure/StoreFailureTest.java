@@ -50,11 +50,11 @@ class StoreFailureTest extends StoreFailureSuite {
                 .contains("could not be synced")
                 .endsWith("the write may or may not have been stored");
 
-        assertReply("SET key changed").startsWith("-MISCONF ").contains("could not be synced");
-        assertReply("DEL key").startsWith("-MISCONF ");
         assertReply("GET key").isEqualTo("value");
         millis.addAndGet(2_000);
         for (int i = 0; i < 3; i++) {
+            assertReply("SET key changed").startsWith("-MISCONF ").contains("Input/output error");
+            assertReply("DEL key").startsWith("-MISCONF ");
             assertReply("MGET expiring key").isEqualTo("[nil, value]");
             assertReply("TTL expiring").isEqualTo(":-2");
         }
