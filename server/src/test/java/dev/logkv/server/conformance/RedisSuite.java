@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs units of Redis's Tcl test suite against a running server. */
@@ -56,6 +57,7 @@ final class RedisSuite {
         command.addAll(List.of("--single", "unit/" + unit, "--clients", "1", "--timeout", "120"));
         command.addAll(List.of("--host", server.getAddress().getHostAddress()));
         command.addAll(List.of("--port", Integer.toString(server.getPort())));
+        command.addAll(List.of("--baseport", Integer.toString(basePort())));
         var builder = new ProcessBuilder(command).directory(directory.toFile());
         builder.environment().put("TERM", "dumb");
         Process process = builder.redirectErrorStream(true).start();
@@ -75,5 +77,14 @@ final class RedisSuite {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().onExit().join();
         }
+    }
+
+    /** The suite listens 32 below its base port, and requires a port 10,000 above that to exist. */
+    private static int basePort() {
+        return IntStream.generate(RedisProcess::freePort)
+                        .filter(port -> port < 55_000)
+                        .findFirst()
+                        .orElseThrow()
+                + 32;
     }
 }
