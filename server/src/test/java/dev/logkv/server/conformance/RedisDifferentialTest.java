@@ -69,7 +69,9 @@ class RedisDifferentialTest {
                         succeeded.size(),
                         sessions - 1,
                         mismatches.size()));
-        assertThat(mismatches).withFailMessage(String.join("\n", mismatches.values())).isEmpty();
+        assertThat(mismatches)
+                .withFailMessage(() -> String.join("\n", mismatches.values()))
+                .isEmpty();
         try (LogKV store = open();
                 LogKVServer server = serve(store);
                 var client = new RespClient(server.address())) {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +53,7 @@ class RedisSuiteTest {
     }
 
     private final List<Failure> listed = listedFailures();
-    private final SoftAssertions softly = new SoftAssertions();
+    private final List<String> problems = new ArrayList<>();
 
     @TempDir private Path directory;
 
@@ -71,9 +70,9 @@ class RedisSuiteTest {
             total = total.plus(tally);
         }
         System.out.print(table.append(total.row("total")));
-        softly.assertThat(listed).extracting(Failure::unit).isSubsetOf(UNITS.split(","));
-        softly.assertThat(total.percent()).isGreaterThanOrEqualTo(PASSED_PERCENT_MIN);
-        softly.assertAll();
+        assertThat(problems).withFailMessage(() -> String.join("\n", problems)).isEmpty();
+        assertThat(listed).extracting(Failure::unit).isSubsetOf(UNITS.split(","));
+        assertThat(total.percent()).isGreaterThanOrEqualTo(PASSED_PERCENT_MIN);
     }
 
     private Tally run(RedisSuite suite, String unit) throws IOException {
@@ -87,16 +86,26 @@ class RedisSuiteTest {
         try (var server = LogKVServer.start(directory.resolve(unit.replace('/', '-')), options)) {
             run = suite.run(unit, server.address());
         }
-        var failed = new ArrayList<>(reference.passed());
-        run.passed().forEach(failed::remove);
+        List<String> failed = minus(reference.passed(), run.passed());
         List<Failure> expected = listed.stream().filter(f -> f.unit().equals(unit)).toList();
-        softly.assertThat(failed)
-                .as("%sthe failures of %s, compared with suite-failures.txt", run.log(), unit)
-                .containsExactlyInAnyOrderElementsOf(expected.stream().map(Failure::test).toList());
+        List<String> names = expected.stream().map(Failure::test).toList();
+        List<String> unlisted = minus(failed, names);
+        List<String> stale = minus(names, failed);
+        if (!unlisted.isEmpty() || !stale.isEmpty()) {
+            problems.add(unit + ": unlisted failures " + unlisted + ", stale entries " + stale);
+            problems.add(run.log());
+        }
         return new Tally(
                 reference.passed().size(),
                 (int) expected.stream().filter(Failure::leftOut).count(),
                 reference.passed().size() - failed.size());
+    }
+
+    /** Removes one occurrence for each, since two tests may have the same name. */
+    private static List<String> minus(List<String> names, List<String> others) {
+        var rest = new ArrayList<>(names);
+        others.forEach(rest::remove);
+        return rest;
     }
 
     private static List<Failure> listedFailures() {
