@@ -113,6 +113,14 @@ public final class Item {
         return new Elements(database.bucket(Layout.ELEMENTS), id);
     }
 
+    /**
+     * Makes the value inline after the caller has deleted all its elements. Deleting the key then
+     * need not scan their tombstones.
+     */
+    public void dropEmptyElements() {
+        id = NO_ID;
+    }
+
     /** Replaces any value with an empty, inline one without a deadline. */
     public void reset(Type newType) {
         if (id != NO_ID) {

@@ -174,6 +174,9 @@ public abstract sealed class MemberTable permits HashValue, SetValue, SortedSetV
     final void removeUnlinked(byte[] name) {
         members().delete(name);
         item.setSize(size() - 1);
+        if (size() == 0) {
+            item.dropEmptyElements();
+        }
     }
 
     /** Returns whether the table is inline after a growth, and moves it to elements if not. */
