@@ -92,6 +92,11 @@ public final class Command {
         return keys;
     }
 
+    /** Returns the positions of the Redis keys. A {@code KV.*} command has a bucket instead. */
+    public KeyPositions redisKeys() {
+        return group == Group.BUCKET ? KeyPositions.NONE : keys;
+    }
+
     public Collection<Command> subcommands() {
         return Collections.unmodifiableCollection(subcommands.values());
     }

@@ -8,6 +8,8 @@ public enum Flag {
     WRITE,
     /** It may add data, and is therefore refused on a full disk. */
     GROWS,
+    /** It sends a message to subscribers, and therefore waits during a pause of writes. */
+    PUBLISHES,
     /** It may wait for a key. */
     BLOCKING,
     /** It is allowed before authentication. */

@@ -33,6 +33,8 @@ public final class ClientCommands {
         group.connection("client|reply", 3, "<ON | OFF | SKIP>", ClientCommands::setReplyMode)
                 .with(Flag.NETWORK_ONLY);
         group.node("client|unblock", -3, "client-id [TIMEOUT | ERROR]", commands::unblock);
+        group.node("client|pause", -3, "timeout [WRITE | ALL]", commands::pause);
+        group.node("client|unpause", 2, "", commands::unpause);
     }
 
     /** Parses a timeout in milliseconds. */
@@ -102,6 +104,25 @@ public final class ClientCommands {
         } else {
             client.setReplying(choice(call, 2, "ON", "OFF"));
         }
+        call.reply().ok();
+    }
+
+    /** A pause starts after the outermost command, so that it never splits a transaction. */
+    private void pause(Call call) {
+        if (call.count() > 4) {
+            throw CommandException.subcommandSyntax(call.request());
+        }
+        String mode = call.count() == 4 ? call.keyword(3) : "ALL";
+        if (!mode.equals("WRITE") && !mode.equals("ALL")) {
+            throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
+        }
+        long millis = timeoutMillis(call, 2);
+        call.defer(() -> executor.pause().start(millis, mode.equals("ALL")));
+        call.reply().ok();
+    }
+
+    private void unpause(Call call) {
+        call.defer(executor.pause()::end);
         call.reply().ok();
     }
 

@@ -7,6 +7,7 @@ import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.PubSub;
+import dev.logkv.server.executor.Tracker;
 import dev.logkv.server.executor.Transaction;
 import dev.logkv.server.executor.Transport;
 import dev.logkv.server.resp.CommandException;
@@ -177,17 +178,21 @@ public final class ClientListCommands {
                 client.retainedBytes() + client.unreadBytes(),
                 client.unreadBytes() > 0 ? "rw" : "r",
                 command == null ? "NULL" : command.name(),
-                -1,
+                TrackingCommands.redirectOf(client),
                 client.isResp3() ? 3 : 2,
                 Text.of(client.libraryName()),
                 Text.of(client.libraryVersion()));
     }
 
     private String flags(Client client, long now) {
+        Tracker tracker = client.tracker();
         String flags =
                 (executor.pubSub().isSubscribed(client) ? "P" : "")
                         + (client.transaction() != null ? "x" : "")
                         + (client.isWaiting() ? "b" : "")
+                        + (tracker != null ? "t" : "")
+                        + (tracker != null && tracker.isRedirectBroken() ? "R" : "")
+                        + (tracker != null && tracker.mode() == Tracker.Mode.BCAST ? "B" : "")
                         + (executor.watches().isDirty(client, now) ? "d" : "")
                         + (client.isNoEvict() ? "e" : "");
         return flags.isEmpty() ? "N" : flags;

@@ -141,6 +141,7 @@ public final class InfoCommand {
             report.add(gauge, statistics.get(gauge));
         }
         report.add("maxclients", executor.clients().countMax());
+        report.add("tracking_clients", executor.tracking().clientCount());
     }
 
     private static void memory(Report report) {
@@ -168,6 +169,9 @@ public final class InfoCommand {
         report.add("pubsub_channels", executor.pubSub().channels().names().size());
         report.add("pubsub_patterns", executor.pubSub().patterns().names().size());
         report.add("pubsubshard_channels", executor.pubSub().shardChannels().names().size());
+        report.add("tracking_total_keys", executor.tracking().table().keys());
+        report.add("tracking_total_items", executor.tracking().table().items());
+        report.add("tracking_total_prefixes", executor.tracking().prefixCount());
     }
 
     private static void replication(Report report) {

@@ -5,6 +5,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Client;
+import dev.logkv.server.executor.Dispatcher;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.PubSub;
 import dev.logkv.server.executor.Subscriptions;
@@ -16,21 +17,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of publish and subscribe. Messages are delivered at most once and never stored. */
 public final class PubSubCommands {
+    private final Dispatcher dispatcher;
     private final PubSub pubSub;
 
-    private PubSubCommands(PubSub pubSub) {
-        this.pubSub = pubSub;
+    private PubSubCommands(Executor executor) {
+        this.dispatcher = executor.dispatcher();
+        this.pubSub = executor.pubSub();
     }
 
     public static void declare(Executor executor) {
         PubSub pubSub = executor.pubSub();
-        var commands = new PubSubCommands(pubSub);
+        var commands = new PubSubCommands(executor);
         CommandTable.Declarations group = executor.commands().group(Group.PUBSUB);
         commands.declareKind(group, "", "channel", pubSub.channels());
         commands.declareKind(group, "p", "pattern", pubSub.patterns());
         commands.declareKind(group, "s", "shardchannel", pubSub.shardChannels());
-        group.node("publish", 3, "channel message", call -> commands.publish(call, false));
-        group.node("spublish", 3, "shardchannel message", call -> commands.publish(call, true));
+        group.node("publish", 3, "channel message", call -> commands.publish(call, false))
+                .with(Flag.PUBLISHES);
+        group.node("spublish", 3, "shardchannel message", call -> commands.publish(call, true))
+                .with(Flag.PUBLISHES);
         group.node("pubsub|channels", -2, "[pattern]", call -> names(call, pubSub.channels()));
         group.node(
                 "pubsub|shardchannels",
@@ -68,16 +73,22 @@ public final class PubSubCommands {
 
     private void subscribe(Call call, Subscriptions kind) {
         call.reserve((long) call.count() * Client.REGISTRATION_BYTES);
+        Client client = Client.of(call);
         for (byte[] name : call.arguments(1)) {
-            kind.subscribe(Client.of(call), name);
+            if (kind.subscribe(client, name)) {
+                dispatcher.onUndo(() -> kind.unsubscribe(client, name));
+            }
             confirm(call, kind, name);
         }
     }
 
     private void unsubscribe(Call call, Subscriptions kind) {
-        List<byte[]> names = call.count() > 1 ? call.arguments(1) : kind.namesOf(Client.of(call));
+        Client client = Client.of(call);
+        List<byte[]> names = call.count() > 1 ? call.arguments(1) : kind.namesOf(client);
         for (byte[] name : names) {
-            kind.unsubscribe(Client.of(call), name);
+            if (kind.unsubscribe(client, name)) {
+                dispatcher.onUndo(() -> kind.subscribe(client, name));
+            }
             confirm(call, kind, name);
         }
         if (names.isEmpty()) {

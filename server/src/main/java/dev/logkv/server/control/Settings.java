@@ -6,6 +6,7 @@ import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.NotificationClasses;
 import dev.logkv.server.executor.PubSub;
 import dev.logkv.server.executor.SlowLog;
+import dev.logkv.server.executor.TrackingTable;
 import dev.logkv.server.keyspace.Keyspace;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -30,6 +31,7 @@ final class Settings {
     private static List<Setting> adjustable(Executor executor) {
         Clients clients = executor.clients();
         SlowLog slowLog = executor.slowLog();
+        TrackingTable tracked = executor.tracking().table();
         int bulkBytesMax = executor.limits().bulkBytesMax();
         return List.of(
                 notifications(executor.pubSub()),
@@ -57,6 +59,12 @@ final class Settings {
                         Integer.MAX_VALUE,
                         clients::countMax,
                         clients::setCountMax),
+                Setting.integer(
+                        "tracking-table-max-keys",
+                        0,
+                        Long.MAX_VALUE,
+                        tracked::keysMax,
+                        tracked::setKeysMax),
                 Setting.memory(
                         "proto-max-bulk-len",
                         Math.min(BULK_LIMIT_BYTES_MIN, bulkBytesMax),

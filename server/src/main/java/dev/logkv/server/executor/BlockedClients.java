@@ -66,12 +66,9 @@ public final class BlockedClients {
                         : executor.schedule(
                                 () -> interrupt(client, null), condition.timeoutMillis());
         client.blocked = new Blocked(call.command(), request, condition, timer);
-        executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, 1);
+        client.beginWait(request);
         for (Key key : condition.keys()) {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
-        }
-        for (byte[] argument : request) {
-            client.register(argument, 1);
         }
     }
 
@@ -82,12 +79,9 @@ public final class BlockedClients {
             return false;
         }
         client.blocked = null;
-        executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, -1);
+        client.endWait();
         if (blocked.timer() != null) {
             blocked.timer().cancel(false);
-        }
-        for (byte[] argument : blocked.request()) {
-            client.register(argument, -1);
         }
         for (Key key : blocked.condition().keys()) {
             byKey.computeIfPresent(
@@ -111,8 +105,9 @@ public final class BlockedClients {
         changed.addAll(byKey.keySet());
     }
 
-    boolean hasChangedKeys() {
-        return !changed.isEmpty();
+    /** Returns whether {@link #next} should be called, which it must not be during a pause. */
+    boolean mayResume() {
+        return !changed.isEmpty() && !executor.pause().isActive();
     }
 
     /** Ends the wait of the next client that can be served and returns it, or returns null. */

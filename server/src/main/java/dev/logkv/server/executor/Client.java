@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one connection. Transports report to it; commands change its session state. */
 public final class Client implements Caller {
+
+    /** A client may be held up once it has left this much output unread. */
+    private static final long BACKLOG_BYTES = 256 << 10;
+
     private final long id;
     private final long connectedMillis;
     private final Executor executor;
@@ -54,6 +58,13 @@ public final class Client implements Caller {
     /** What it waits for in a blocking command. */
     BlockedClients.@Nullable Blocked blocked;
 
+    /** The request that a pause has held back, which is the next to run. */
+    byte @Nullable [][] heldRequest;
+
+    /** The heap size of the request that waits, with its keys' registrations; 0 if none does. */
+    private long waitingBytes;
+
+    @Nullable Tracker tracker;
     @Nullable Command lastCommand;
     long activeMillis;
     long inputBytes;
@@ -126,7 +137,7 @@ public final class Client implements Caller {
 
     /** Returns whether its current request waits, so that it cannot run another. */
     public boolean isWaiting() {
-        return blocked != null;
+        return waitingBytes > 0;
     }
 
     /** Returns the size of the input that has not been parsed yet. */
@@ -217,6 +228,11 @@ public final class Client implements Caller {
         this.transaction = transaction;
     }
 
+    /** Returns its options for client-side caching, or null if tracking is off. */
+    public @Nullable Tracker tracker() {
+        return tracker;
+    }
+
     /** Closes the connection after the reply to the current command. */
     public void quit() {
         quitting = true;
@@ -242,11 +258,39 @@ public final class Client implements Caller {
 
     /** Returns the next request, or null if it has not arrived completely. */
     byte @Nullable [][] nextRequest() throws ProtocolException {
-        byte[][] request = parser.next(authenticated);
+        byte[][] request = heldRequest;
+        if (request != null) {
+            heldRequest = null;
+            return request;
+        }
+        request = parser.next(authenticated);
         if (request != null) {
             requestNumber++;
+            if (tracker != null && transaction == null) {
+                tracker.beginRequest(lastCommand);
+            }
         }
         return request;
+    }
+
+    void beginWait(byte[][] request) {
+        waitingBytes =
+                RequestParser.heapBytes(request) + (long) request.length * REGISTRATION_BYTES;
+        executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, 1);
+    }
+
+    void endWait() {
+        waitingBytes = 0;
+        activeMillis = executor.keyspace().now();
+        executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, -1);
+    }
+
+    /**
+     * Returns whether it must read its replies before it runs more requests. Some send a whole
+     * pipeline before they read, so it continues while its queued input is larger than its output.
+     */
+    boolean hasBacklog() {
+        return unreadBytes > BACKLOG_BYTES && unreadBytes > parser.queuedBytes();
     }
 
     /** Returns whether the reply to the current request is discarded. */
@@ -270,6 +314,7 @@ public final class Client implements Caller {
                 + libraryName.length
                 + libraryVersion.length
                 + registeredBytes
+                + waitingBytes
                 + (transaction == null ? 0 : transaction.bytes());
     }
 }

@@ -7,7 +7,6 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.storage.Committer;
@@ -28,6 +27,7 @@ public final class Dispatcher {
     private final Outbox outbox;
     private final Failures failures;
     private final CommandTimer timer;
+    private final KeyEvents keyEvents;
 
     /** Reverses the changes of the running commands to the server's own state, last first. */
     private final List<Runnable> undoLog = new ArrayList<>();
@@ -40,7 +40,8 @@ public final class Dispatcher {
             Committer committer,
             Outbox outbox,
             Failures failures,
-            CommandTimer timer) {
+            CommandTimer timer,
+            KeyEvents keyEvents) {
         this.executor = executor;
         this.keyspace = executor.keyspace();
         this.overlay = keyspace.overlay();
@@ -48,6 +49,7 @@ public final class Dispatcher {
         this.outbox = outbox;
         this.failures = failures;
         this.timer = timer;
+        this.keyEvents = keyEvents;
     }
 
     /**
@@ -89,6 +91,9 @@ public final class Dispatcher {
             reject(client, command, e.reply());
             return;
         }
+        if (executor.pause().hold(client, command, request)) {
+            return;
+        }
         if (transaction != null && !command.has(Flag.NOT_QUEUED)) {
             transaction.add(command, request);
             outbox.reply(client, reply -> reply.status("QUEUED"));
@@ -97,15 +102,9 @@ public final class Dispatcher {
         }
     }
 
-    /** Serves the next blocked client whose key is ready. Returns false if there is none. */
-    boolean resumeBlocked() {
-        BlockedClients.Resumption next = executor.blocked().next(this::typeOf);
-        if (next != null) {
-            runOutermost(
-                    next.client(), next.blocked().command(), next.blocked().request(), next.key());
-            executor.wake(next.client());
-        }
-        return next != null;
+    /** Runs a blocked command again, whose key is ready. */
+    void resume(BlockedClients.Resumption next) {
+        runOutermost(next.client(), next.blocked().command(), next.blocked().request(), next.key());
     }
 
     /** Runs work of the server's own like a command. A failure undoes it and is logged. */
@@ -120,7 +119,7 @@ public final class Dispatcher {
             failures.ofCommand(e);
         }
         outbox.setDependent(true);
-        handleEvents();
+        keyEvents.handle(null);
     }
 
     private void check(Client client, Command command, byte[][] request) {
@@ -184,7 +183,7 @@ public final class Dispatcher {
             reply.truncate(from);
             executor.blocked().block(client, call, wait);
         }
-        handleEvents();
+        keyEvents.handle(client);
     }
 
     private void invoke(Call call) {
@@ -198,6 +197,7 @@ public final class Dispatcher {
         keyspace.countLookups(command.has(Flag.READONLY));
         try {
             command.run(call);
+            executor.tracking().afterCommand(call);
             if (overlay.writes() != writes) {
                 afterWrites(command);
             }
@@ -224,40 +224,5 @@ public final class Dispatcher {
             overlay.markGrowing();
         }
         roundHasWrites |= command.has(Flag.WRITE);
-    }
-
-    private void handleEvents() {
-        List<KeyEvent> events = keyspace.events();
-        for (int i = 0; i < events.size(); i++) {
-            switch (events.get(i)) {
-                case KeyEvent.Modified(Key key) -> {
-                    executor.watches().modified(key);
-                    executor.blocked().modified(key);
-                }
-                case KeyEvent.Replaced(int database) -> {
-                    executor.watches().replaced(database, key -> typeOf(key) != Type.NONE);
-                    executor.blocked().replaced(database);
-                }
-                case KeyEvent.Notification notification -> {
-                    executor.statistics()
-                            .add(
-                                    Statistics.Counter.EXPIRED_KEYS,
-                                    notification.eventClass() == 'x' ? 1 : 0);
-                    executor.pubSub().notify(notification);
-                }
-                case KeyEvent.Deferred(Runnable action) -> action.run();
-            }
-        }
-        events.clear();
-    }
-
-    /** Returns the type of a key without changing anything. A key that cannot be read has none. */
-    private Type typeOf(Key key) {
-        try {
-            return keyspace.database(key.database()).typeOf(key.name());
-        } catch (RuntimeException e) {
-            failures.ofCommand(e);
-            return Type.NONE;
-        }
     }
 }

@@ -14,8 +14,8 @@ import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +36,6 @@ public final class Executor {
     /** Input is not read while a client that can run has this much of it queued. */
     private static final long QUEUED_INPUT_BYTES_MAX = 128 << 10;
 
-    /** A client may be paused once it has left this much output unread. */
-    private static final long PAUSE_OUTPUT_BYTES = 256 << 10;
-
     private final ScheduledExecutorService loop;
     private final Committer committer;
     private final Limits limits;
@@ -56,6 +53,9 @@ public final class Executor {
     private final Outbox outbox;
     private final PubSub pubSub;
     private final BlockedClients blocked;
+    private final Tracking tracking;
+    private final Pause pause = new Pause(this);
+    private final KeyEvents keyEvents;
     private final Dispatcher dispatcher;
     private final ExpirySweep sweep;
 
@@ -109,7 +109,9 @@ public final class Executor {
         this.outbox = new Outbox(clients, statistics, limits.commandBytesMax());
         this.pubSub = new PubSub(outbox);
         this.blocked = new BlockedClients(this, outbox);
-        this.dispatcher = new Dispatcher(this, committer, outbox, failures, timer);
+        this.tracking = new Tracking(clients, pubSub, outbox, limits.commandBytesMax());
+        this.keyEvents = new KeyEvents(this, failures);
+        this.dispatcher = new Dispatcher(this, committer, outbox, failures, timer, keyEvents);
         this.sweep = new ExpirySweep(keyspace, roundBytesMax);
     }
 
@@ -200,6 +202,14 @@ public final class Executor {
         return blocked;
     }
 
+    public Tracking tracking() {
+        return tracking;
+    }
+
+    public Pause pause() {
+        return pause;
+    }
+
     /** Returns the counters and gauges. Any thread may call this, and read them. */
     public Statistics statistics() {
         return statistics;
@@ -217,11 +227,12 @@ public final class Executor {
         return password;
     }
 
-    /** Releases a client's transaction, watched keys and subscriptions. */
+    /** Releases a client's transaction, watched keys, subscriptions and tracking. */
     public void resetSession(Client client) {
         client.setTransaction(null);
         watches.unwatch(client);
         pubSub.unsubscribeAll(client);
+        tracking.set(client, null);
     }
 
     /** Runs a job between two commands, before any further request. It may use the outbox. */
@@ -230,7 +241,7 @@ public final class Executor {
         scheduleRound();
     }
 
-    Future<?> schedule(Runnable task, long delayMillis) {
+    ScheduledFuture<?> schedule(Runnable task, long delayMillis) {
         return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     }
 
@@ -244,10 +255,10 @@ public final class Executor {
     }
 
     void sent(Client client, long bytes) {
-        boolean wasPaused = isPaused(client);
+        boolean hadBacklog = client.hasBacklog();
         clients.sent(client, bytes);
         client.activeMillis = keyspace.now();
-        if (wasPaused) {
+        if (hadBacklog) {
             wake(client);
         }
     }
@@ -262,7 +273,7 @@ public final class Executor {
             // The peer has probably gone, and an element that was popped for it would be lost.
             disconnect(client, null);
         }
-        boolean canRun = !client.ended && !client.isWaiting() && !isPaused(client);
+        boolean canRun = !client.ended && !client.isWaiting() && !client.hasBacklog();
         if (canRun && !client.ready) {
             client.ready = true;
             ready.add(client);
@@ -276,16 +287,7 @@ public final class Executor {
         }
     }
 
-    /**
-     * A client that does not read its replies is paused. Some send a whole pipeline before they
-     * read, so a client continues while its queued input takes more memory than its output.
-     */
-    private static boolean isPaused(Client client) {
-        return client.unreadBytes > PAUSE_OUTPUT_BYTES
-                && client.unreadBytes > client.parser.queuedBytes();
-    }
-
-    private void scheduleRound() {
+    void scheduleRound() {
         if (!busy) {
             busy = true;
             loop.execute(this::runRound);
@@ -295,22 +297,27 @@ public final class Executor {
     private void runRound() {
         roundCommands = 0;
         roundStartNanos = timer.restart();
-        keyspace.beginRound(clock.read(roundStartNanos));
-        dispatcher.beginRound();
-        lastRoundSwept = sweepDue && !lastRoundSwept;
+        lastRoundSwept = sweepDue && !lastRoundSwept && !stopping;
         try {
+            keyspace.beginRound(clock.read(roundStartNanos));
+            dispatcher.beginRound();
             if (lastRoundSwept) {
                 clients.closeIdle(keyspace.now(), pubSub);
-                sweepDue = sweep.run(dispatcher);
+                sweepDue = !pause.isActive() && sweep.run(dispatcher);
             } else {
                 runRequests();
             }
         } catch (RuntimeException | Error e) {
             failures.ofCommand(e);
         }
-        Effects effects = keyspace.overlay().drain();
-        roundHasEffects = !effects.buckets().isEmpty();
-        CompletableFuture<@Nullable Void> commit = committer.commit(effects);
+        CompletableFuture<@Nullable Void> commit;
+        try {
+            Effects effects = keyspace.overlay().drain();
+            roundHasEffects = !effects.buckets().isEmpty();
+            commit = committer.commit(effects);
+        } catch (RuntimeException | Error e) {
+            commit = CompletableFuture.<@Nullable Void>failedFuture(e);
+        }
         var _ =
                 commit.isDone()
                         ? commit.whenComplete((_, failure) -> endRound(failure))
@@ -329,22 +336,39 @@ public final class Executor {
         while (!jobs.isEmpty()) {
             jobs.remove().run();
         }
-        while (blocked.hasChangedKeys() && hasRoom() && dispatcher.resumeBlocked()) {
+        // After a stop, an element that is popped might not reach its client any more.
+        while (blocked.mayResume() && hasRoom() && !stopping) {
+            BlockedClients.Resumption next = blocked.next(keyEvents::typeOf);
+            if (next != null) {
+                resume(next);
+            }
+        }
+    }
+
+    private void resume(BlockedClients.Resumption next) {
+        try {
             roundCommands++;
+            dispatcher.resume(next);
+            wake(next.client());
+        } catch (RuntimeException | Error e) {
+            disconnect(next.client(), failures.ofCommand(e).reply());
         }
     }
 
     private void runTurn(Client client) {
         client.activeMillis = keyspace.now();
         boolean mayHaveMore = true;
-        for (int i = 0; i < TURN_COMMANDS_MAX && mayHaveMore && hasRoom(); i++) {
-            mayHaveMore = !client.ended && !client.isWaiting() && runNext(client);
-            clients.limitInput(client, this::disconnect);
-            runPendingWork();
-        }
-        client.ready = false;
-        if (mayHaveMore || !client.reading || (client.inputEnded && client.isWaiting())) {
-            wake(client);
+        try {
+            for (int i = 0; i < TURN_COMMANDS_MAX && mayHaveMore && hasRoom(); i++) {
+                mayHaveMore = !client.ended && !client.isWaiting() && runNext(client);
+                clients.limitInput(client, this::disconnect);
+                runPendingWork();
+            }
+        } finally {
+            client.ready = false;
+            if (mayHaveMore || !client.reading || (client.inputEnded && client.isWaiting())) {
+                wake(client);
+            }
         }
     }
 
@@ -365,7 +389,7 @@ public final class Executor {
             }
         } catch (ProtocolException e) {
             disconnect(client, e.reply());
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             disconnect(client, failures.ofCommand(e).reply());
         }
         return true;
@@ -383,7 +407,7 @@ public final class Executor {
         statistics.add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
         try {
             outbox.send(failure == null ? null : failures.ofCommit(failure));
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             // Some client has lost a reply, and would take the next one for it.
             failures.ofCommand(e);
             clients.all().forEach(clients::kill);
@@ -393,11 +417,8 @@ public final class Executor {
         }
         sweepDue &= failure == null;
         busy =
-                !stopping
-                        && (sweepDue
-                                || !ready.isEmpty()
-                                || !jobs.isEmpty()
-                                || blocked.hasChangedKeys());
+                !jobs.isEmpty()
+                        || (!stopping && (sweepDue || !ready.isEmpty() || blocked.mayResume()));
         if (busy) {
             // Unlike execute, this lets the event loop poll its sockets first.
             var _ = loop.schedule(this::runRound, 0, TimeUnit.NANOSECONDS);
@@ -424,6 +445,8 @@ public final class Executor {
     private void end(Client client) {
         client.ended = true;
         client.parser.clear();
+        client.heldRequest = null;
+        pause.release(client);
         blocked.remove(client);
         resetSession(client);
         clients.countInput(client);

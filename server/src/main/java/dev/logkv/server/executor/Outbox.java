@@ -108,6 +108,12 @@ final class Outbox {
         messageBytes += RequestParser.heapBytes(parts);
     }
 
+    /** Queues a {@linkplain #message message} that is sent even if the commit fails. */
+    void notice(Client receiver, byte[]... parts) {
+        outputs.add(new Message(List.of(receiver), parts, false));
+        messageBytes += RequestParser.heapBytes(parts);
+    }
+
     /** Queues the closing of a connection, after its earlier output. */
     void close(Client client) {
         outputs.add(new Close(client));

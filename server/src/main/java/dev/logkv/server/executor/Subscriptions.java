@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one kind: to channels, to patterns or to shard channels. */
+/** The subscriptions of one kind: to channels, patterns, shard channels or key prefixes. */
 public final class Subscriptions {
 
     private static final class Subscribers {
@@ -27,21 +27,25 @@ public final class Subscriptions {
 
     Subscriptions() {}
 
-    public void subscribe(Client client, byte[] name) {
+    /** Returns whether the subscription is new. */
+    public boolean subscribe(Client client, byte[] name) {
         var key = new Bytes(name);
-        if (byClient.computeIfAbsent(client, _ -> new LinkedHashSet<>(2)).add(key)) {
-            Subscribers subscribers = byName.computeIfAbsent(key, _ -> new Subscribers());
-            subscribers.clients.add(client);
-            subscribers.snapshot = null;
-            client.register(name, 1);
+        if (!byClient.computeIfAbsent(client, _ -> new LinkedHashSet<>(2)).add(key)) {
+            return false;
         }
+        Subscribers subscribers = byName.computeIfAbsent(key, _ -> new Subscribers());
+        subscribers.clients.add(client);
+        subscribers.snapshot = null;
+        client.register(name, 1);
+        return true;
     }
 
-    public void unsubscribe(Client client, byte[] name) {
+    /** Returns whether there was such a subscription. */
+    public boolean unsubscribe(Client client, byte[] name) {
         var key = new Bytes(name);
         Set<Bytes> own = byClient.get(client);
         if (own == null || !own.remove(key)) {
-            return;
+            return false;
         }
         if (own.isEmpty()) {
             byClient.remove(client);
@@ -53,6 +57,7 @@ public final class Subscriptions {
             byName.remove(key);
         }
         client.register(name, -1);
+        return true;
     }
 
     /** Returns the names to which a client has subscribed, oldest first. */

@@ -220,7 +220,10 @@ public final class Item {
 
     /** The deletion is part of the effects, so a clock that goes back cannot revive the key. */
     void deleteIfExpired() {
-        if (hasExpired()) {
+        if (hasExpired() && keyspace().keepsExpired()) {
+            forget();
+            type = Type.NONE;
+        } else if (hasExpired()) {
             delete();
             notify('x', "expired");
         }

@@ -38,6 +38,7 @@ public final class Keyspace {
 
     private boolean swapPending;
     private boolean countsLookups;
+    private boolean keepsExpired;
     private long hits;
     private long misses;
 
@@ -103,6 +104,15 @@ public final class Keyspace {
     /** Sets whether lookups count as hits and misses, which those of read-only commands do. */
     public void countLookups(boolean counts) {
         countsLookups = counts;
+    }
+
+    /** Sets whether lookups only hide expired keys. While they do, no command may write. */
+    public void setKeepsExpired(boolean keeps) {
+        keepsExpired = keeps;
+    }
+
+    boolean keepsExpired() {
+        return keepsExpired;
     }
 
     public long hits() {

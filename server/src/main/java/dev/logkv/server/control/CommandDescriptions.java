@@ -1,0 +1,149 @@
+package dev.logkv.server.control;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/** Writes a row of the command table in the forms of {@code COMMAND INFO} and {@code DOCS}. */
+final class CommandDescriptions {
+    private CommandDescriptions() {}
+
+    static void writeInfo(ReplyBuffer reply, Command command) {
+        KeyPositions keys = command.redisKeys();
+        reply.array(10);
+        reply.bulk(command.name());
+        reply.integer(command.arity());
+        writeSet(reply, flags(command));
+        reply.integer(keys.first());
+        reply.integer(keys.last());
+        reply.integer(keys.step());
+        writeSet(reply, categories(command));
+        reply.set(0); // tips
+        writeKeySpecifications(reply, command);
+        if (command.subcommands().isEmpty()) {
+            reply.set(0);
+        } else {
+            reply.array(command.subcommands().size());
+            command.subcommands().forEach(subcommand -> writeInfo(reply, subcommand));
+        }
+    }
+
+    /** Writes a map from names to documentation. {@code redis-cli} requires a summary. */
+    static void writeDocs(ReplyBuffer reply, Collection<Command> commands) {
+        reply.map(commands.size());
+        for (Command command : commands) {
+            List<Argument> arguments = Argument.parse(command.syntax());
+            reply.bulk(command.name());
+            reply.map(
+                    2 + (arguments.isEmpty() ? 0 : 1) + (command.subcommands().isEmpty() ? 0 : 1));
+            List.of("summary", command.usage(), "group", label(command.group()))
+                    .forEach(reply::bulk);
+            if (!arguments.isEmpty()) {
+                reply.bulk("arguments");
+                Argument.write(reply, arguments);
+            }
+            if (!command.subcommands().isEmpty()) {
+                reply.bulk("subcommands");
+                writeDocs(reply, command.subcommands());
+            }
+        }
+    }
+
+    /** The table does not say what a command does to each key, so this is the most it may do. */
+    static void writeKeyFlags(ReplyBuffer reply, Command command) {
+        writeSet(
+                reply,
+                command.has(Flag.WRITE)
+                        ? List.of("RW", "access", "update", "delete")
+                        : List.of("RO", "access"));
+    }
+
+    /** Returns the categories by which Redis's ACLs group commands. */
+    static List<String> categories(Command command) {
+        var categories = new ArrayList<String>();
+        switch (command.group()) {
+            case GENERIC -> categories.add("@keyspace");
+            case SORTED_SET -> categories.add("@sortedset");
+            case TRANSACTIONS -> categories.add("@transaction");
+            case SERVER, BUCKET -> {}
+            default -> categories.add("@" + label(command.group()));
+        }
+        addIf(categories, command.has(Flag.READONLY), "@read");
+        addIf(categories, command.has(Flag.WRITE), "@write");
+        addIf(categories, command.has(Flag.BLOCKING), "@blocking");
+        return categories;
+    }
+
+    /** Returns the name of a constant as Redis spells it, such as {@code sorted-set}. */
+    static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static List<String> flags(Command command) {
+        var flags = new ArrayList<String>();
+        addIf(flags, command.has(Flag.WRITE), "write");
+        addIf(flags, command.has(Flag.READONLY), "readonly");
+        addIf(flags, command.has(Flag.GROWS), "denyoom");
+        addIf(flags, command.group() == Group.PUBSUB, "pubsub");
+        addIf(flags, command.has(Flag.BLOCKING), "blocking");
+        addIf(flags, command.has(Flag.NO_AUTH), "no_auth");
+        addIf(flags, command.redisKeys().areMovable(), "movablekeys");
+        return flags;
+    }
+
+    private static void writeKeySpecifications(ReplyBuffer reply, Command command) {
+        KeyPositions keys = command.redisKeys();
+        reply.set((keys.first() > 0 ? 1 : 0) + (keys.countIndex() > 0 ? 1 : 0));
+        if (keys.first() > 0) {
+            beginKeySpecification(reply, command, keys.first());
+            writeSearch(
+                    reply,
+                    "range",
+                    List.of("lastkey", "keystep", "limit"),
+                    keys.last() < 0 ? keys.last() : keys.last() - keys.first(),
+                    keys.step(),
+                    0);
+        }
+        if (keys.countIndex() > 0) {
+            beginKeySpecification(reply, command, keys.countIndex());
+            writeSearch(reply, "keynum", List.of("keynumidx", "firstkey", "keystep"), 0, 1, 1);
+        }
+    }
+
+    private static void beginKeySpecification(ReplyBuffer reply, Command command, int index) {
+        reply.map(3);
+        reply.bulk("flags");
+        writeKeyFlags(reply, command);
+        reply.bulk("begin_search");
+        writeSearch(reply, "index", List.of("index"), index);
+        reply.bulk("find_keys");
+    }
+
+    private static void writeSearch(
+            ReplyBuffer reply, String type, List<String> fields, int... values) {
+        reply.map(2);
+        List.of("type", type, "spec").forEach(reply::bulk);
+        reply.map(values.length);
+        for (int i = 0; i < values.length; i++) {
+            reply.bulk(fields.get(i));
+            reply.integer(values[i]);
+        }
+    }
+
+    private static void writeSet(ReplyBuffer reply, List<String> words) {
+        reply.set(words.size());
+        words.forEach(reply::status);
+    }
+
+    private static void addIf(List<String> words, boolean condition, String word) {
+        if (condition) {
+            words.add(word);
+        }
+    }
+}
