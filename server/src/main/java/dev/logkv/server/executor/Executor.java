@@ -30,6 +30,9 @@ public final class Executor {
     private static final int ROUND_COMMANDS_MAX = 1024;
     private static final long ROUND_BYTES_MAX = 1 << 20;
 
+    /** The time bound applies only after this many commands, so that slow ones share a commit. */
+    private static final int ROUND_COMMANDS_MIN = 8;
+
     /** A client with more requests yields to the others after this many. */
     private static final int TURN_COMMANDS_MAX = 64;
 
@@ -397,7 +400,8 @@ public final class Executor {
 
     private boolean hasRoom() {
         return roundCommands < ROUND_COMMANDS_MAX
-                && timer.nanos() - roundStartNanos < limits.roundNanosMax()
+                && (roundCommands < ROUND_COMMANDS_MIN
+                        || timer.nanos() - roundStartNanos < limits.roundNanosMax())
                 && keyspace.overlay().bytes() < roundBytesMax
                 && outbox.bytes() < roundBytesMax;
     }

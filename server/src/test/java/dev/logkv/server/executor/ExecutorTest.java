@@ -1,0 +1,218 @@
+package dev.logkv.server.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.control.ClientCommands;
+import dev.logkv.server.control.ConnectionCommands;
+import dev.logkv.server.control.TrackingCommands;
+import dev.logkv.server.data.QueueCommands;
+import dev.logkv.server.data.StringCommands;
+import dev.logkv.server.executor.Statistics.Counter;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Committer;
+import dev.logkv.server.storage.Effects;
+import dev.logkv.server.storage.StoreCommitter;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests rounds whose commit or handler fails or is delayed, with transports in memory. */
+@Timeout(60)
+class ExecutorTest {
+    private static final String FAILURE =
+            "-ERR internal error: java.lang.IllegalStateException: injected\r\n";
+
+    private final LogKV store = LogKV.inMemory();
+    private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+    private final FaultyCommitter committer = new FaultyCommitter();
+    private final Executor executor =
+            new Executor(
+                    store,
+                    committer,
+                    loop,
+                    InstantSource.system(),
+                    Limits.of(10, 64 << 20, Long.MAX_VALUE),
+                    null);
+
+    @BeforeEach
+    void start() {
+        ConnectionCommands.declare(executor);
+        ClientCommands.declare(executor);
+        TrackingCommands.declare(executor);
+        StringCommands.declare(executor.commands());
+        QueueCommands.declare(executor.commands());
+        Command set = executor.commands().find(new byte[][] {Text.bytes("set")});
+        executor.commands()
+                .group(Group.STRING)
+                .grow(
+                        "setandfail",
+                        3,
+                        "key value",
+                        call -> {
+                            set.run(call);
+                            throw new InternalError("injected");
+                        });
+        executor.start();
+    }
+
+    @AfterEach
+    void stop() {
+        executor.stop().join();
+        loop.close();
+        store.close();
+    }
+
+    @Test
+    void handler_throwsAnError_isUndoneAndTheClientContinues() throws Exception {
+        assertThat(new Peer().exchange("SETANDFAIL k v", "GET k"))
+                .isEqualTo("-ERR internal error: java.lang.InternalError: injected\r\n$-1\r\n");
+    }
+
+    @Test
+    void commit_throws_failsDependentRepliesAndTheNextRoundRuns() throws Exception {
+        var peer = new Peer();
+        committer.failNext();
+        assertThat(peer.exchange("SET k v", "PING", "CLIENT REPLY SKIP", "SET k w", "GET k"))
+                .isEqualTo(FAILURE + "+PONG\r\n" + FAILURE);
+        assertThat(peer.exchange("GET k")).isEqualTo("$-1\r\n");
+        assertThat(executor.statistics().get(Counter.FAILED_COMMITS)).isEqualTo(1);
+    }
+
+    @Test
+    void commit_fails_stillInvalidatesTrackedKeys() throws Exception {
+        var cache = new Peer();
+        cache.exchange("HELLO 3", "CLIENT TRACKING ON", "GET k");
+        committer.failNext();
+        assertThat(new Peer().exchange("SET k v")).isEqualTo(FAILURE);
+        assertThat(cache.flushed.take()).isEqualTo(">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n");
+    }
+
+    @Test
+    void stop_duringACommit_sendsItsRepliesAndThoseOfEndedWaits() throws Exception {
+        var blocked = new Peer();
+        blocked.exchange("PING", "BLPOP list 0");
+        var writer = new Peer();
+        var started = new CompletableFuture<Void>();
+        var commit = new CompletableFuture<Void>();
+        committer.next =
+                () -> {
+                    started.complete(null);
+                    return commit;
+                };
+        writer.send("SET k v");
+        started.join();
+        loop.execute(() -> executor.blocked().interrupt(blocked.client, null));
+        CompletableFuture<Void> stopped = executor.stop();
+        CompletableFuture<List<String>> sentAtStop =
+                stopped.thenApply(
+                        _ ->
+                                Stream.concat(writer.flushed.stream(), blocked.flushed.stream())
+                                        .toList());
+        commit.complete(null);
+        assertThat(sentAtStop.join()).containsExactly("+OK\r\n", "*-1\r\n");
+    }
+
+    /** Lets a test replace the next commit that has writes. */
+    private final class FaultyCommitter implements Committer {
+        private final Committer real = new StoreCommitter(store, Durability.BUFFERED);
+        volatile Supplier<CompletableFuture<Void>> next;
+
+        void failNext() {
+            next =
+                    () -> {
+                        throw new IllegalStateException("injected");
+                    };
+        }
+
+        @Override
+        public long bytesMax() {
+            return real.bytesMax();
+        }
+
+        @Override
+        public boolean hasRoomFor(long bytes) {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<Void> commit(Effects effects) {
+            Supplier<CompletableFuture<Void>> replacement = next;
+            if (replacement == null || effects.buckets().isEmpty()) {
+                return real.commit(effects);
+            }
+            next = null;
+            return replacement.get();
+        }
+    }
+
+    /** A connection that collects the output of each round. */
+    private final class Peer implements Transport {
+        final BlockingQueue<String> flushed = new LinkedBlockingQueue<>();
+        final Client client =
+                CompletableFuture.supplyAsync(() -> executor.connect(this), loop).join();
+        private final StringBuilder output = new StringBuilder();
+
+        void send(String... commands) {
+            loop.execute(() -> client.received(Text.bytes(String.join("\r\n", commands) + "\r\n")));
+        }
+
+        String exchange(String... commands) throws InterruptedException {
+            send(commands);
+            return flushed.take();
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int count) {
+            output.append(Text.of(Arrays.copyOfRange(bytes, from, from + count)));
+        }
+
+        @Override
+        public void flush() {
+            flushed.add(output.toString());
+            output.setLength(0);
+        }
+
+        @Override
+        public void setReading(boolean reading) {}
+
+        @Override
+        public void close() {
+            abort();
+        }
+
+        @Override
+        public void abort() {
+            client.closed();
+        }
+
+        @Override
+        public String remoteAddress() {
+            return "peer:0";
+        }
+
+        @Override
+        public String localAddress() {
+            return "server:0";
+        }
+
+        @Override
+        public boolean isInProcess() {
+            return false;
+        }
+    }
+}
