@@ -68,6 +68,9 @@
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.13.0</lz4.version>
         <netty.version>4.2.21.Final</netty.version>
+        <micrometer.version>1.18.0</micrometer.version>
+        <!-- The version that micrometer-registry-prometheus uses. -->
+        <prometheus.version>1.10.0</prometheus.version>
         <junit.version>6.1.3</junit.version>
         <lincheck.version>3.7</lincheck.version>
         <jfuse.version>0.7.3</jfuse.version>
@@ -120,6 +123,11 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-lz4</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-micrometer</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -15,10 +15,6 @@
     <name>LogKV for Micrometer</name>
     <description>Publishes the metrics of a LogKV store to Micrometer.</description>
 
-    <properties>
-        <micrometer.version>1.18.0</micrometer.version>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>

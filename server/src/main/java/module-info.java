@@ -1,9 +1,16 @@
 /** A server that makes a LogKV store available to Redis clients. */
+@SuppressWarnings("requires-automatic") // Micrometer only has automatic module names
 module dev.logkv.server {
     requires transitive dev.logkv;
+    requires dev.logkv.micrometer;
     requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.codec.http;
     requires io.netty.common;
+    requires io.netty.handler;
     requires io.netty.transport;
+    requires jdk.management; // for Micrometer's JVM metrics
+    requires micrometer.registry.prometheus;
     requires static org.jspecify;
 
     exports dev.logkv.server;

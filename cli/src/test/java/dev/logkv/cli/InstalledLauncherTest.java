@@ -75,6 +75,15 @@ class InstalledLauncherTest {
     }
 
     @Test
+    void serve_neverWaitsForCaches_andGetsTheServersJars() throws Exception {
+        run(launcher, "serve");
+        List<String> arguments = run(launcher, "serve");
+
+        assertThat(files(home)).containsExactly("launcher.found");
+        assertThat(arguments.get(arguments.indexOf("-p") + 1)).contains("logkv-server-1.0.jar");
+    }
+
+    @Test
     void caches_areMadeAgain_forAnotherJvmInTheSamePlace() throws Exception {
         run(launcher, "put");
         run(launcher, "put");

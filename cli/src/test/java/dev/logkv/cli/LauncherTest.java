@@ -27,6 +27,7 @@ class LauncherTest {
             List.of(
                     "engine/target/logkv.jar",
                     "lz4/target/logkv-lz4.jar",
+                    "integrations/micrometer/target/logkv-micrometer.jar",
                     "server/target/logkv-server.jar",
                     "cli/target/logkv-cli.jar");
 

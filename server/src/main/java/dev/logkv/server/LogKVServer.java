@@ -1,22 +1,27 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
+import dev.logkv.server.http.HttpPort;
+import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
+import dev.logkv.server.net.SocketTransport;
 import dev.logkv.server.storage.Committer;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server that makes a store available to Redis clients. Thread-safe.
@@ -34,13 +39,18 @@ import java.util.function.UnaryOperator;
  */
 public final class LogKVServer implements AutoCloseable {
 
+    /** The stores that have a server. Two executors would overwrite each other's updates. */
+    private static final Set<LogKV> SERVED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
     private final LogKV store;
     private final boolean ownsStore;
-    private final EventLoopGroup threads;
     private final EventLoop loop;
     private final Executor executor;
     private final Listener listener;
-    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile @Nullable HttpPort http;
+    private volatile boolean closing;
 
     private LogKVServer(
             LogKV store,
@@ -49,10 +59,11 @@ public final class LogKVServer implements AutoCloseable {
             UnaryOperator<Committer> decorator) {
         this.store = store;
         this.ownsStore = ownsStore;
-        threads =
-                new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory("logkv-server"), NioIoHandler.newFactory());
-        loop = threads.next();
+        loop = EventLoops.start("logkv-server");
+        if (!SERVED.add(store)) {
+            EventLoops.stop(loop);
+            throw new IllegalStateException("the store already has a server; close that one first");
+        }
         try {
             Committer committer = decorator.apply(new StoreCommitter(store, options.durability()));
             executor =
@@ -63,15 +74,40 @@ public final class LogKVServer implements AutoCloseable {
                             options.clock(),
                             options.limits(),
                             options.password());
-            var bound = new CompletableFuture<InetSocketAddress>();
-            Commands.declare(executor, new Node(store, options.durability(), bound::join));
-            executor.start();
-            listener = new Listener(loop, options.address(), executor);
-            bound.complete(listener.address());
+            listener = SocketTransport.listen(loop, options.address(), options.tls(), executor);
+            begin(options);
         } catch (RuntimeException | Error e) {
-            stopThreads();
+            release();
             throw e;
         }
+    }
+
+    /**
+     * Binds all ports before the first write, so that a failed start leaves the store unchanged.
+     */
+    private void begin(ServerOptions options) {
+        InetSocketAddress httpAddress = options.httpAddress();
+        HttpPort port =
+                httpAddress == null
+                        ? null
+                        : new HttpPort(
+                                httpAddress, options.tls(), options.httpAccess(), store, executor);
+        http = port;
+        Commands.declare(executor, new Node(store, options.durability(), listener::address));
+        executor.start();
+        listener.startAccepting();
+        if (port != null) {
+            port.start(loop);
+        }
+        loop.terminationFuture()
+                .addListener(
+                        end -> {
+                            if (!closing) {
+                                ended.completeExceptionally(
+                                        new IllegalStateException(
+                                                "the server's event loop has died", end.cause()));
+                            }
+                        });
     }
 
     /**
@@ -95,7 +131,8 @@ public final class LogKVServer implements AutoCloseable {
      * Serves an open store. The caller closes the store after the server.
      *
      * @throws UncheckedIOException if the address cannot be bound
-     * @throws IllegalStateException if a reserved bucket holds other data; nothing was changed
+     * @throws IllegalStateException if the store already has a server, or a reserved bucket holds
+     *     other data; nothing was changed
      * @throws LogKVException.UnsupportedFormat if a newer release wrote the Redis keys
      */
     public static LogKVServer start(LogKV store, ServerOptions options) {
@@ -111,6 +148,11 @@ public final class LogKVServer implements AutoCloseable {
     /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return listener.address();
+    }
+
+    /** Returns the address of the HTTP port, if there is one. */
+    public Optional<InetSocketAddress> httpAddress() {
+        return Optional.ofNullable(http).map(HttpPort::address);
     }
 
     /** Returns the store, for metrics, backups and direct use of ordinary buckets. */
@@ -137,10 +179,14 @@ public final class LogKVServer implements AutoCloseable {
         return new Session(new InProcessTransport(loop, executor));
     }
 
-    /** Waits until another thread has closed the server, and throws what that call threw. */
+    /**
+     * Waits until another thread has closed the server, and throws what that call threw.
+     *
+     * @throws IllegalStateException if a fatal error ended the server; it must still be closed
+     */
     public void awaitClose() {
         try {
-            closed.join();
+            ended.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
@@ -148,31 +194,43 @@ public final class LogKVServer implements AutoCloseable {
 
     /**
      * Stops gracefully: accepts no more connections or requests, sends the replies to all commands
-     * that have run, and fsyncs the store. Closing a closed server has no effect.
+     * that have run, and fsyncs the store. Clients get two seconds to read the replies; blocked
+     * ones are disconnected. Closing a closed server has no effect.
      */
     @Override
     public synchronized void close() {
-        if (closed.isDone()) {
+        if (closing) {
             return;
         }
-        try {
-            listener.stopAccepting();
-            executor.stop().join();
-            listener.closeConnections();
-            stopThreads();
-            if (ownsStore) {
-                store.close();
-            } else if (store.stats().readOnlyReason().isEmpty()) {
+        closing = true;
+        try (LogKV _ = ownsStore ? store : null) {
+            try {
+                stopServing();
+            } finally {
+                release();
+            }
+            if (!ownsStore && store.stats().readOnlyReason().isEmpty()) {
                 store.sync();
             }
-            closed.complete(true);
         } catch (RuntimeException | Error e) {
-            closed.completeExceptionally(e);
+            ended.completeExceptionally(e);
             throw e;
+        }
+        ended.complete(true);
+    }
+
+    private void stopServing() {
+        Optional.ofNullable(http).ifPresent(HttpPort::markStopping);
+        if (!loop.isShuttingDown()) {
+            listener.stopAccepting();
+            executor.stop().join();
+            listener.drainConnections();
         }
     }
 
-    private void stopThreads() {
-        threads.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+    private void release() {
+        EventLoops.stop(loop);
+        Optional.ofNullable(http).ifPresent(HttpPort::close);
+        SERVED.remove(store);
     }
 }

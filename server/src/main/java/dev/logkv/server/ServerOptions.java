@@ -4,13 +4,19 @@ import dev.logkv.Durability;
 import dev.logkv.Options;
 import dev.logkv.server.executor.Limits;
 import dev.logkv.server.executor.Password;
+import dev.logkv.server.http.Access;
+import dev.logkv.server.net.Tls;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +30,9 @@ public final class ServerOptions {
 
     private final InetAddress bind;
     private final int port;
+    private final @Nullable Integer httpPort;
+    private final Set<String> httpHosts;
+    private final @Nullable Tls tls;
     private final boolean sync;
     private final @Nullable Password password;
     private final int clientsMax;
@@ -34,6 +43,9 @@ public final class ServerOptions {
     private ServerOptions(Builder builder) {
         bind = builder.bind;
         port = builder.port;
+        httpPort = builder.httpPort;
+        httpHosts = Set.copyOf(builder.httpHosts);
+        tls = builder.tls;
         sync = builder.sync;
         password = builder.password;
         clientsMax = builder.clientsMax;
@@ -66,6 +78,18 @@ public final class ServerOptions {
         return new InetSocketAddress(bind, port);
     }
 
+    @Nullable InetSocketAddress httpAddress() {
+        return httpPort == null ? null : new InetSocketAddress(bind, httpPort);
+    }
+
+    Access httpAccess() {
+        return new Access(httpHosts, password);
+    }
+
+    @Nullable Tls tls() {
+        return tls;
+    }
+
     Durability durability() {
         return sync ? Durability.SYNC : Durability.BUFFERED;
     }
@@ -86,6 +110,9 @@ public final class ServerOptions {
     public static final class Builder {
         private InetAddress bind = InetAddress.getLoopbackAddress();
         private int port = 6379;
+        private @Nullable Integer httpPort;
+        private final Set<String> httpHosts = new HashSet<>();
+        private @Nullable Tls tls;
         private boolean sync;
         private @Nullable Password password;
         private int clientsMax = 16_384;
@@ -95,7 +122,10 @@ public final class ServerOptions {
 
         private Builder() {}
 
-        /** Sets the address to listen on. Any but a loopback address requires authentication. */
+        /**
+         * Sets the address of all ports. Any but a loopback address requires a password or
+         * {@linkplain #mutualTls mutual TLS}.
+         */
         public Builder bind(InetAddress address) {
             bind = Objects.requireNonNull(address);
             return this;
@@ -104,6 +134,54 @@ public final class ServerOptions {
         /** Sets the port; 0 chooses a free one, which {@link LogKVServer#address} returns. */
         public Builder port(int port) {
             this.port = (int) checked("port", port, 0, PORT_MAX);
+            return this;
+        }
+
+        /**
+         * Opens a read-only HTTP port with the pages {@code /metrics} and {@code /health}. It uses
+         * the same password and TLS as the Redis port.
+         *
+         * @param port 0 chooses a free one, which {@link LogKVServer#httpAddress} returns
+         */
+        public Builder httpPort(int port) {
+            httpPort = (int) checked("httpPort", port, 0, PORT_MAX);
+            return this;
+        }
+
+        /**
+         * Adds a host name, without a port, that HTTP requests may use. IP addresses and {@code
+         * localhost} are always accepted; other names are refused to prevent DNS rebinding.
+         */
+        public Builder httpHost(String name) {
+            if (!name.matches("[\\w.-]+")) {
+                throw new IllegalArgumentException(
+                        "'" + name + "' is not a host name; give it without scheme and port");
+            }
+            httpHosts.add(name.replaceFirst("\\.$", "").toLowerCase(Locale.ROOT));
+            return this;
+        }
+
+        /**
+         * Requires TLS on all ports. The PEM files are read now, and may be the same file.
+         *
+         * @param certificates the server's certificate, followed by its intermediate issuers
+         * @param key its private key, unencrypted, in PKCS #8, PKCS #1 or SEC 1
+         * @throws IllegalArgumentException if a file is malformed, or the key does not match
+         * @throws UncheckedIOException if a file cannot be read
+         */
+        public Builder tls(Path certificates, Path key) {
+            tls = new Tls(certificates, key, null);
+            return this;
+        }
+
+        /**
+         * Requires {@linkplain #tls TLS} and a client certificate. A password, if set, is required
+         * as well.
+         *
+         * @param authorities a PEM file; every certificate that one of these has issued is accepted
+         */
+        public Builder mutualTls(Path certificates, Path key, Path authorities) {
+            tls = new Tls(certificates, key, Objects.requireNonNull(authorities));
             return this;
         }
 
@@ -155,14 +233,19 @@ public final class ServerOptions {
         /**
          * Returns the options.
          *
-         * @throws IllegalArgumentException if other machines could connect without authentication
+         * @throws IllegalArgumentException if other machines could connect without authentication,
+         *     or the two ports are the same
          */
         public ServerOptions build() {
-            if (!bind.isLoopbackAddress() && password == null) {
+            if (!bind.isLoopbackAddress() && password == null && (tls == null || !tls.isMutual())) {
                 throw new IllegalArgumentException(
                         "listening on "
                                 + bind.getHostAddress()
-                                + " requires a password, because other machines can reach it");
+                                + " requires a password or mutual TLS, because other machines can reach it");
+            }
+            if (port != 0 && httpPort != null && httpPort == port) {
+                throw new IllegalArgumentException(
+                        "the HTTP port and the Redis port are both " + port + "; they must differ");
             }
             return new ServerOptions(this);
         }

@@ -1,5 +1,7 @@
 package dev.logkv.cli.console;
 
+import dev.logkv.LogKVException;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.text.MessageFormat;
 import java.time.OffsetDateTime;
@@ -42,6 +44,15 @@ public final class OneLineLoggers extends System.LoggerFinder {
                                 level)
                         : "logkv: ";
         System.err.println(prefix + KeyText.onOneLine(isSaid ? text : text + ": " + thrown));
+        if (isServer && level == Level.ERROR && thrown != null && isBug(thrown)) {
+            thrown.printStackTrace(System.err); // a server cannot be run again with --debug
+        }
+    }
+
+    private static boolean isBug(Throwable thrown) {
+        return !(thrown instanceof LogKVException
+                || thrown instanceof IOException
+                || thrown instanceof OutOfMemoryError);
     }
 
     private record OneLineLogger(String name) implements System.Logger {

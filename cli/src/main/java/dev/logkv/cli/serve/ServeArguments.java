@@ -1,6 +1,7 @@
 package dev.logkv.cli.serve;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -36,6 +37,44 @@ final class ServeArguments {
                     "Require the password in this file, which has one line of UTF-8. Default: the"
                             + " environment variable LOGKV_PASSWORD, or no password.")
     @Nullable Path passwordFile;
+
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            description =
+                    "Require TLS on all ports, with the certificate in this PEM file, followed by"
+                            + " its intermediate issuers.")
+    @Nullable Path certificates;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            description = "PEM file with the certificate's private key, unencrypted.")
+    @Nullable Path key;
+
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            description =
+                    "Require client certificates (mutual TLS) that an authority in this PEM file"
+                            + " has issued.")
+    @Nullable Path authorities;
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description =
+                    "Serve /metrics for Prometheus and /health on this port, with the same"
+                            + " address, password and TLS. Default: no HTTP.")
+    @Nullable Integer httpPort;
+
+    @Option(
+            names = "--http-host",
+            paramLabel = "NAME",
+            description =
+                    "Accept HTTP requests for this host name, besides IP addresses and localhost."
+                            + " May be repeated.")
+    List<String> httpHosts = List.of();
 
     @Option(
             names = "--max-clients",

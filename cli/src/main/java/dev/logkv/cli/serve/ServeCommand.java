@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  logkv serve data",
-            "  logkv serve data --port 6380 --sync",
+            "  logkv serve data --port 6380 --sync --http-port 9121",
             "  logkv serve data --bind 0.0.0.0 --password-file password.txt",
             "  LOGKV_JAVA_OPTIONS=-Xmx2g logkv serve data"
         })

@@ -36,6 +36,9 @@ final class ServerRun {
         ServerSettings settings = ServerSettings.of(given, streams, ServerLog::warn);
         if (!DiskStores.holdsStore(store.directory())) {
             checkFree("--port", new InetSocketAddress(settings.bind(), given.port));
+            if (given.httpPort != null) {
+                checkFree("--http-port", new InetSocketAddress(settings.bind(), given.httpPort));
+            }
         }
         var stores = new DiskStores(settings.options().storeOptions(), ServerLog::info);
         try (Stores.Session session = store.open(stores);
@@ -51,11 +54,13 @@ final class ServerRun {
                             Humanize.bytes(Runtime.getRuntime().maxMemory()),
                             ProcessHandle.current().pid()));
             reportBuckets(session.db());
+            String scheme = given.key == null ? "http://" : "https://";
+            server.httpAddress()
+                    .map(address -> scheme + format(address))
+                    .ifPresent(url -> ServerLog.info(url + "/metrics and " + url + "/health"));
             ServerLog.info(
                     "ready for Redis clients on %s (%s)"
-                            .formatted(
-                                    format(server.address()),
-                                    settings.hasPassword() ? "password" : "no password"));
+                            .formatted(format(server.address()), settings.protection()));
             server.awaitClose();
         }
         ServerLog.info("stopped; the store is closed");

@@ -2,23 +2,27 @@ package dev.logkv.cli.serve;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The checked settings of the {@code serve} command.
  *
  * @param clientsMax as given, or lower if the process may not open as many files
+ * @param protection describes the encryption and authentication
  */
-record ServerSettings(
-        ServerOptions options, InetAddress bind, int clientsMax, boolean hasPassword) {
+record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, String protection) {
 
     /**
      * File descriptors that clients must leave to the JVM, the store, HTTP connections and
@@ -33,7 +37,7 @@ record ServerSettings(
             throws IOException {
         InetAddress bind = resolve(given.bind);
         String password = password(given, streams);
-        if (!bind.isLoopbackAddress() && password == null) {
+        if (!bind.isLoopbackAddress() && password == null && given.authorities == null) {
             throw CommandFailure.usage(
                     "other machines can reach %s, so clients must authenticate: give --password-file, set %s, or require client certificates with --tls-ca"
                             .formatted(given.bind, PasswordSource.VARIABLE));
@@ -48,7 +52,43 @@ record ServerSettings(
         if (password != null) {
             options.password(password);
         }
-        return new ServerSettings(options.build(), bind, clientsMax, password != null);
+        addTls(given, options);
+        if (given.httpPort != null) {
+            options.httpPort(checkedPort("--http-port", given.httpPort));
+            given.httpHosts.forEach(options::httpHost);
+        } else if (!given.httpHosts.isEmpty()) {
+            throw CommandFailure.usage("--http-host needs --http-port");
+        }
+        String protection =
+                (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
+                        + (password != null ? ", password" : ", no password");
+        return new ServerSettings(options.build(), bind, clientsMax, protection);
+    }
+
+    private static void addTls(ServeArguments given, ServerOptions.Builder options)
+            throws IOException {
+        List<Path> files =
+                Stream.of(given.certificates, given.key, given.authorities)
+                        .flatMap(Stream::ofNullable)
+                        .toList();
+        if (files.isEmpty()) {
+            return;
+        }
+        if (given.certificates == null || given.key == null) {
+            throw CommandFailure.usage("TLS needs both --tls-cert and --tls-key");
+        }
+        for (Path file : files) {
+            new InputFile(file).bytes(); // checks that it exists
+        }
+        try {
+            if (given.authorities == null) {
+                options.tls(given.certificates, given.key);
+            } else {
+                options.mutualTls(given.certificates, given.key, given.authorities);
+            }
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.badInput(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Returns as many of the wanted clients as a limit on open files allows. */

@@ -1,26 +1,36 @@
 package dev.logkv.server.net;
 
-import dev.logkv.server.executor.Executor;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Inet4Address;
 import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The listening socket of the Redis protocol, and the connections that it has accepted. */
+/** A listening socket and the connections that it has accepted. Not for use on its event loop. */
 public final class Listener {
+
+    /** The event that tells a connection's handlers to finish their output and close. */
+    enum Stop {
+        EVENT
+    }
 
     /** Enough for a fleet of clients that reconnect at once. The kernel may lower it. */
     private static final int BACKLOG = 4096;
@@ -29,31 +39,51 @@ public final class Listener {
     private static final long DRAIN_SECONDS = 2;
 
     private final Channel socket;
+    private final InetSocketAddress address;
     private final ChannelGroup connections;
 
     /**
-     * Binds an address and starts to accept connections.
+     * Binds an address. Connections wait in the backlog until {@link #startAccepting}.
      *
+     * @param tls null for plain connections
+     * @param connectionsMax more connections are closed at once, so that they cannot use up the
+     *     file descriptors that the store needs
+     * @param protocol adds the handlers of a new connection
      * @throws UncheckedIOException if the address cannot be bound
      */
-    public Listener(EventLoop loop, InetSocketAddress address, Executor executor) {
+    public Listener(
+            EventLoop loop,
+            InetSocketAddress address,
+            @Nullable Tls tls,
+            LongSupplier connectionsMax,
+            Consumer<SocketChannel> protocol) {
         var accepted = new DefaultChannelGroup(loop);
+        var initializer =
+                new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        if (accepted.size() >= connectionsMax.getAsLong()) {
+                            abort(channel);
+                            return;
+                        }
+                        accepted.add(channel);
+                        if (tls != null) {
+                            channel.pipeline()
+                                    .addLast(
+                                            tls.newHandler(
+                                                    channel, format(channel.remoteAddress())));
+                        }
+                        protocol.accept(channel);
+                    }
+                };
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop)
-                        .channel(NioServerSocketChannel.class)
+                        .channelFactory(socketsFor(address))
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                        .childHandler(
-                                new ChannelInitializer<SocketChannel>() {
-                                    @Override
-                                    protected void initChannel(SocketChannel channel) {
-                                        accepted.add(channel);
-                                        channel.pipeline()
-                                                .addLast(new SocketTransport(channel, executor));
-                                    }
-                                })
+                        .childHandler(initializer)
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -62,7 +92,17 @@ public final class Listener {
             throw new UncheckedIOException(message, new IOException(message, bound.cause()));
         }
         this.socket = bound.channel();
+        this.address = (InetSocketAddress) socket.localAddress();
         this.connections = accepted;
+    }
+
+    /** Without a protocol family, the JDK would make 0.0.0.0 mean all IPv6 addresses too. */
+    private static ChannelFactory<ServerChannel> socketsFor(InetSocketAddress address) {
+        SocketProtocolFamily family =
+                address.getAddress() instanceof Inet4Address
+                        ? SocketProtocolFamily.INET
+                        : SocketProtocolFamily.INET6;
+        return () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
     }
 
     /** Formats an address as {@code host:port}, with an IPv6 host in brackets. */
@@ -76,22 +116,29 @@ public final class Listener {
                         address.getPort());
     }
 
+    /** Closes a connection at once. An ordinary close under TLS would first wait for the output. */
+    public static void abort(Channel channel) {
+        // A close from a handler's context skips that handler.
+        var first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
+    }
+
     public InetSocketAddress address() {
-        return (InetSocketAddress) socket.localAddress();
+        return address;
+    }
+
+    public void startAccepting() {
+        socket.config().setAutoRead(true);
     }
 
     public void stopAccepting() {
         socket.close().awaitUninterruptibly();
     }
 
-    /** Closes all connections, after a bounded wait for their output to be sent. */
-    public void closeConnections() {
-        connections.forEach(
-                channel ->
-                        channel.pipeline().fireUserEventTriggered(SocketTransport.Event.STOPPING));
-        connections
-                .writeAndFlush(Unpooled.EMPTY_BUFFER)
-                .awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
-        connections.close().awaitUninterruptibly();
+    /** Sends {@link Stop} to all connections, and waits a bounded time for them to close. */
+    public void drainConnections() {
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Stop.EVENT));
+        connections.newCloseFuture().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
+        connections.forEach(Listener::abort);
     }
 }

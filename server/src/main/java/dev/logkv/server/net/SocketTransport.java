@@ -8,21 +8,20 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a socket to its {@link Client}. Confined to the event loop. */
-final class SocketTransport extends ChannelInboundHandlerAdapter implements Transport {
-
-    enum Event {
-        /** The server stops, so all output must be handed to Netty. */
-        STOPPING
-    }
-
+public final class SocketTransport extends ChannelInboundHandlerAdapter implements Transport {
     private static final System.Logger LOG = System.getLogger(SocketTransport.class.getName());
 
     /**
@@ -36,6 +35,12 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
      */
     private static final long LINGER_SECONDS = 5;
 
+    /** A stopping server closes a connection that has sent nothing for this long. */
+    private static final long QUIET_MILLIS = 50;
+
+    /** The connections beyond the limit for clients that may be open, to be told why they close. */
+    private static final int REFUSED_CONNECTIONS_MAX = 64;
+
     private final SocketChannel channel;
     private final Executor executor;
     private @Nullable Client client;
@@ -43,10 +48,25 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
     private int piecesInFlight;
     private boolean closing;
     private boolean inputEnded;
+    private boolean hasRead;
 
-    SocketTransport(SocketChannel channel, Executor executor) {
+    private SocketTransport(SocketChannel channel, Executor executor) {
         this.channel = channel;
         this.executor = executor;
+    }
+
+    /** Binds an address for the clients of an executor, which runs on the given loop. */
+    public static Listener listen(
+            EventLoop loop, InetSocketAddress address, @Nullable Tls tls, Executor executor) {
+        return new Listener(
+                loop,
+                address,
+                tls,
+                () -> executor.clients().countMax() + REFUSED_CONNECTIONS_MAX,
+                channel -> {
+                    channel.config().setAllowHalfClosure(true);
+                    channel.pipeline().addLast(new SocketTransport(channel, executor));
+                });
     }
 
     @Override
@@ -57,6 +77,7 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf input = (ByteBuf) message;
+        hasRead = true;
         try {
             if (client != null && !closing) {
                 byte[] bytes = new byte[input.readableBytes()];
@@ -70,16 +91,35 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event == Event.STOPPING) {
-            sendPiece();
-        } else if (event instanceof ChannelInputShutdownEvent) {
-            inputEnded = true;
-            if (channel.isOutputShutdown()) {
-                abort();
-            } else if (client != null) {
-                client.inputEnded();
-            }
+        if (event instanceof ChannelInputShutdownEvent
+                || (event instanceof SslCloseCompletionEvent notify && notify.isSuccess())) {
+            endInput();
+        } else if (event == Listener.Stop.EVENT) {
+            stop();
         }
+    }
+
+    /** The peer has half-closed the connection, with TCP's FIN or TLS's close_notify. */
+    private void endInput() {
+        inputEnded = true;
+        if (channel.isOutputShutdown() || isHandshaking()) {
+            abort();
+        } else if (client != null && !closing) {
+            client.inputEnded();
+        }
+    }
+
+    private void stop() {
+        if (isHandshaking()) {
+            abort();
+        } else {
+            finishOutput(this::closeWhenQuiet);
+        }
+    }
+
+    private boolean isHandshaking() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return tls != null && !tls.handshakeFuture().isSuccess();
     }
 
     @Override
@@ -97,7 +137,7 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.log(
-                cause instanceof IOException
+                cause instanceof IOException || cause.getCause() instanceof SSLException
                         ? System.Logger.Level.DEBUG
                         : System.Logger.Level.WARNING,
                 () -> "closing the connection from " + remoteAddress() + ": " + cause);
@@ -163,27 +203,63 @@ final class SocketTransport extends ChannelInboundHandlerAdapter implements Tran
 
     @Override
     public void close() {
+        finishOutput(this::linger);
+    }
+
+    /** Sends all output and half-closes the connection. Unless the peer has too, runs an action. */
+    private void finishOutput(Runnable then) {
         sendPiece();
         closing = true;
         setReading(true);
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> linger());
+        if (channel.isOutputShutdown()) {
+            then.run();
+            return;
+        }
+        Runnable halfClose =
+                () -> {
+                    if (inputEnded) {
+                        abort();
+                    } else {
+                        var _ = channel.shutdownOutput();
+                        then.run();
+                    }
+                };
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(
+                        _ -> {
+                            SslHandler tls = channel.pipeline().get(SslHandler.class);
+                            if (tls == null) {
+                                halfClose.run();
+                            } else {
+                                tls.closeOutbound().addListener(_ -> halfClose.run());
+                            }
+                        });
     }
 
     private void linger() {
-        if (inputEnded) {
-            abort();
-            return;
-        }
-        var _ = channel.shutdownOutput();
         Future<?> timer =
                 channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
         channel.closeFuture().addListener(_ -> timer.cancel(false));
     }
 
+    /** Does not wait for the peer to close: an idle client notices the end only on its next use. */
+    private void closeWhenQuiet() {
+        hasRead = false;
+        Runnable check =
+                () -> {
+                    if (hasRead) {
+                        closeWhenQuiet();
+                    } else {
+                        abort();
+                    }
+                };
+        var _ = channel.eventLoop().schedule(check, QUIET_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     @Override
     public void abort() {
         closing = true;
-        var _ = channel.close();
+        Listener.abort(channel);
     }
 
     @Override

@@ -1,0 +1,128 @@
+package dev.logkv.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.build.ChildJvm;
+import dev.logkv.cli.Cli;
+import dev.logkv.cli.Main;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.Reply;
+import dev.logkv.server.ServerOptions;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the {@code serve} command in a child JVM, because it changes the process's loggers. */
+@DisabledOnOs(OS.WINDOWS) // no SIGTERM
+class ServeTest {
+
+    @TempDir Path temp;
+
+    private Process process;
+    private BufferedReader log;
+
+    @AfterEach
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    @Test
+    void serve_worksBesideReadersAndBackups_andStopsOnSigterm() throws Exception {
+        Path store = temp.resolve("store");
+        Cli.run("put", store, "k", "v");
+        Cli.run("put", store, "t1", "4411.99", "-b", "trades\n");
+        Path password = Files.writeString(temp.resolve("password"), "secret\n");
+        start(store, "--port", 0, "--http-port", 0, "--sync", "--password-file", password);
+
+        List<String> lines = new ArrayList<>(List.of(""));
+        while (!lines.getLast().contains("ready")) {
+            lines.add(log.readLine());
+        }
+        assertThat(lines.subList(1, lines.size()))
+                .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}Z [A-Z]+ .*"))
+                .anyMatch(line -> line.contains("fsynced before the reply"))
+                .anyMatch(line -> line.endsWith(": '' (the default bucket), trades\\n"))
+                .anyMatch(line -> line.matches(".*http://127.0.0.1:[1-9]\\d*/metrics.*"));
+        int port = Integer.parseInt(lines.getLast().replaceAll(".*127.0.0.1:(\\d+) .*", "$1"));
+        assertThat(exchange(port, "GET btc\r\nAUTH secret\r\nSET btc 1\r\n"))
+                .matches("-NOAUTH.*\r\n\\+OK\r\n\\+OK\r\n");
+
+        assertThat(Cli.run("get", store, "k").out()).startsWith("v");
+        assertThat(Cli.run("scan", store, "-b", "trades\n").out()).contains("4411.99");
+        assertThat(Cli.run("stats", store).exitCode()).isZero();
+        assertThat(Cli.run("put", store, "k", "w").err()).contains("write with a Redis client");
+        assertThat(Cli.run("backup", store, temp.resolve("backups")).exitCode()).isZero();
+
+        process.toHandle().destroy();
+        assertThat(log.lines().toList()).last().asString().endsWith("stopped; the store is closed");
+        assertThat(process.waitFor()).isZero();
+
+        Path restored = temp.resolve("restored");
+        assertThat(Cli.run("restore", temp.resolve("backups"), restored).exitCode()).isZero();
+        try (var server = LogKVServer.start(restored, ServerOptions.builder().port(0).build())) {
+            assertThat(server.execute("INCR", "btc")).isEqualTo(new Reply.Int(2));
+        }
+    }
+
+    @Test
+    void serve_onAPortInUse_createsNoStore() throws Exception {
+        try (var used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            start(temp.resolve("store"), "--port", 0, "--http-port", used.getLocalPort());
+
+            assertThat(log.lines().toList())
+                    .last()
+                    .asString()
+                    .contains("cannot listen on 127.0.0.1:" + used.getLocalPort(), "--http-port");
+            assertThat(process.waitFor()).isEqualTo(ExitCodes.UNUSABLE);
+            assertThat(temp.resolve("store")).doesNotExist();
+        }
+    }
+
+    @Test
+    void serve_withOtherDataInAReservedBucket_namesIt() throws Exception {
+        Cli.run("put", temp, "k", "v", "-b", "redis.keys");
+        start(temp, "--port", 0);
+
+        assertThat(log.lines().toList()).last().asString().contains("'redis.keys' holds data");
+        assertThat(process.waitFor()).isEqualTo(ExitCodes.UNUSABLE);
+    }
+
+    private void start(Object... arguments) throws IOException {
+        String[] words =
+                Stream.concat(Stream.of("serve"), Stream.of(arguments).map(String::valueOf))
+                        .toArray(String[]::new);
+        var builder =
+                new ProcessBuilder(
+                        ChildJvm.command(
+                                System.getProperty("java.class.path"),
+                                Main.class,
+                                List.of(),
+                                words));
+        builder.environment().remove(PasswordSource.VARIABLE);
+        builder.environment().remove("JAVA_TOOL_OPTIONS");
+        process = builder.redirectErrorStream(true).start();
+        log = process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    private static String exchange(int port, String requests) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(requests.getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

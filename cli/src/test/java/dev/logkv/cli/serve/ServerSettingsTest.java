@@ -1,0 +1,121 @@
+package dev.logkv.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.console.Streams;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Tests the checks of the {@code serve} command's arguments. No port is bound. */
+class ServerSettingsTest {
+
+    private static final Streams STREAMS =
+            Streams.of(
+                    InputStream.nullInputStream(),
+                    OutputStream.nullOutputStream(),
+                    OutputStream.nullOutputStream());
+
+    @TempDir Path temp;
+
+    @Test
+    void passwordFile_asEditorsSaveIt_givesThePassword() throws IOException {
+        for (String form : List.of("%s", "%s\n", "%s\r\n", "\ufeff%s\r\n", "%s\n\n")) {
+            byte[] content = form.formatted(" gr\u00fcn ").getBytes(StandardCharsets.UTF_8);
+
+            assertThat(PasswordSource.ofFile(file(content), STREAMS)).isEqualTo(" gr\u00fcn ");
+        }
+    }
+
+    @Test
+    void passwordFile_thatIsUnusable_isRefused_withoutShowingIt() {
+        refusesFile(new byte[0], "is empty");
+        refusesFile("\ufeff \r\n".getBytes(StandardCharsets.UTF_8), "is empty");
+        refusesFile("hunter2\nmore".getBytes(StandardCharsets.UTF_8), "more than one line");
+        refusesFile("hunter2".getBytes(StandardCharsets.UTF_16), "not UTF-8");
+        refusesFile("hunter2".getBytes(StandardCharsets.UTF_16LE), "not UTF-8");
+        refusesFile("hunter2".repeat(3_000).getBytes(StandardCharsets.UTF_8), "larger than");
+        fails(() -> PasswordSource.ofFile(temp, STREAMS), ExitCodes.BAD_INPUT, "is a directory");
+    }
+
+    @Test
+    void passwordVariable_thatIsEmpty_doesNotMeanNoPassword() {
+        assertThat(PasswordSource.ofVariable(null)).isNull();
+        assertThat(PasswordSource.ofVariable("secret\n")).isEqualTo("secret");
+        fails(() -> PasswordSource.ofVariable(""), ExitCodes.USAGE, "LOGKV_PASSWORD is empty");
+    }
+
+    @Test
+    void bind_beyondLoopback_needsAuthentication() throws IOException {
+        fails(() -> settings("--bind", "0.0.0.0"), ExitCodes.USAGE, "give --password-file");
+
+        Path password = file(new byte[] {'x'});
+        assertThat(settings("--bind", "0.0.0.0", "--password-file", "" + password).protection())
+                .isEqualTo("no TLS, password");
+    }
+
+    @Test
+    void arguments_thatAreWrong_nameTheirOption() throws IOException {
+        String empty = file(new byte[0]).toString();
+        String missing = temp.resolve("missing").toString();
+
+        fails(() -> settings("--port", "65536"), ExitCodes.USAGE, "--port is 65536");
+        fails(() -> settings("--http-port", "-1"), ExitCodes.USAGE, "--http-port is -1");
+        fails(() -> settings("--http-host", "db1"), ExitCodes.USAGE, "needs --http-port");
+        fails(() -> settings("--max-clients", "0"), ExitCodes.USAGE, "--max-clients is 0");
+        fails(() -> settings("--bind", ""), ExitCodes.USAGE, "--bind ''");
+        fails(() -> settings("--tls-ca", empty), ExitCodes.USAGE, "both --tls-cert and --tls-key");
+        fails(
+                () -> settings("--tls-cert", empty, "--tls-key", missing),
+                ExitCodes.BAD_INPUT,
+                "there is no file " + missing);
+        fails(
+                () -> settings("--tls-cert", empty, "--tls-key", empty),
+                ExitCodes.BAD_INPUT,
+                "no certificate");
+    }
+
+    @Test
+    void clientsMax_aboveTheLimitOnOpenFiles_isLowered_withAWarning() {
+        var warnings = new ArrayList<String>();
+
+        assertThat(ServerSettings.clientsMax(768, 1_024, warnings::add)).isEqualTo(768);
+        assertThat(warnings).isEmpty();
+        assertThat(ServerSettings.clientsMax(16_384, 1_024, warnings::add)).isEqualTo(768);
+        assertThat(warnings).singleElement().asString().contains("only 768", "16,640", "ulimit -n");
+        fails(() -> ServerSettings.clientsMax(1, 256, _ -> {}), ExitCodes.UNUSABLE, "ulimit -n");
+    }
+
+    private void refusesFile(byte[] content, String reason) {
+        fails(() -> PasswordSource.ofFile(file(content), STREAMS), ExitCodes.BAD_INPUT, reason);
+    }
+
+    private static void fails(ThrowingCallable call, int exitCode, String reason) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        CommandFailure.class, e -> assertThat(e.exitCode()).isEqualTo(exitCode))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    private static ServerSettings settings(String... arguments) throws IOException {
+        return ServerSettings.of(
+                CommandLine.populateCommand(new ServeArguments(), arguments), STREAMS, _ -> {});
+    }
+
+    private Path file(byte[] content) throws IOException {
+        return Files.write(temp.resolve("file"), content);
+    }
+}

@@ -1,0 +1,131 @@
+package dev.logkv.server.http;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.net.EventLoops;
+import dev.logkv.server.net.Listener;
+import dev.logkv.server.net.Tls;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The HTTP server. It has its own event loop, so it answers while the executor's is stuck. */
+public final class HttpPort implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(HttpPort.class.getName());
+
+    private static final int CONNECTIONS_MAX = 64;
+    private static final int REQUEST_LINE_BYTES_MAX = 4 << 10;
+
+    /** Has room for the longest password in Base64. */
+    private static final int HEADER_BYTES_MAX = 32 << 10;
+
+    private final LogKV store;
+    private final Executor executor;
+    private final Access access;
+    private final Health health;
+    private final Map<String, Supplier<Page>> pages;
+    private final EventLoop loop = EventLoops.start("logkv-http");
+    private final Listener listener;
+
+    /** Created by the first scrape, because loading Micrometer would delay the server's start. */
+    private volatile @Nullable Metrics metrics;
+
+    /**
+     * Binds an address.
+     *
+     * @throws UncheckedIOException if that fails
+     */
+    public HttpPort(
+            InetSocketAddress address,
+            @Nullable Tls tls,
+            Access access,
+            LogKV store,
+            Executor executor) {
+        this.store = store;
+        this.executor = executor;
+        this.access = access;
+        health = new Health(store, System::nanoTime);
+        pages = Map.of("/health", health::check, "/metrics", this::scrape);
+        try {
+            listener = new Listener(loop, address, tls, () -> CONNECTIONS_MAX, this::accept);
+        } catch (RuntimeException | Error e) {
+            EventLoops.stop(loop);
+            throw e;
+        }
+    }
+
+    /** Starts to answer requests, and to watch the event loop of the started executor. */
+    public void start(ScheduledExecutorService executorLoop) {
+        health.beat();
+        var _ =
+                executorLoop.scheduleWithFixedDelay(
+                        health::beat, 0, Health.BEAT_SECONDS, TimeUnit.SECONDS);
+        listener.startAccepting();
+    }
+
+    public InetSocketAddress address() {
+        return listener.address();
+    }
+
+    /** Makes the health check fail from now on. */
+    public void markStopping() {
+        health.markStopping();
+    }
+
+    @Override
+    public void close() {
+        EventLoops.stop(loop);
+        Metrics used = metrics;
+        if (used != null) {
+            used.close();
+        }
+    }
+
+    private void accept(SocketChannel channel) {
+        var limits =
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
+                        .setMaxHeaderSize(HEADER_BYTES_MAX);
+        channel.pipeline().addLast(new HttpServerCodec(limits), new Exchange(this::answer));
+    }
+
+    private Page answer(HttpRequest request) {
+        Page refusal = access.refusal(request);
+        if (refusal != null) {
+            return refusal;
+        }
+        String path = request.uri().split("\\?", 2)[0];
+        Supplier<Page> page = pages.get(path);
+        if (page == null) {
+            return Page.text(
+                    HttpResponseStatus.NOT_FOUND,
+                    "the pages are " + String.join(", ", new TreeSet<>(pages.keySet())));
+        }
+        try {
+            return page.get();
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.WARNING, "cannot serve " + path, e);
+            return Page.text(HttpResponseStatus.INTERNAL_SERVER_ERROR, e.toString());
+        }
+    }
+
+    private Page scrape() {
+        Metrics current = metrics;
+        if (current == null) {
+            current = new Metrics(store, executor);
+            metrics = current;
+        }
+        return current.scrape();
+    }
+}

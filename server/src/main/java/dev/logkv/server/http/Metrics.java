@@ -1,0 +1,126 @@
+package dev.logkv.server.http;
+
+import dev.logkv.LogKV;
+import dev.logkv.micrometer.LogKVMetrics;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.Statistics;
+import dev.logkv.server.executor.Statistics.CommandCounter;
+import dev.logkv.server.executor.Statistics.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of the server, its store and the JVM, for Prometheus. Not thread-safe. */
+final class Metrics implements AutoCloseable {
+    private static final String PREFIX = "logkv.server.";
+    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private final Set<String> registered = new HashSet<>();
+    private final LogKVMetrics storeMetrics;
+    private final Executor executor;
+    private final Statistics statistics;
+
+    Metrics(LogKV store, Executor executor) {
+        this.executor = executor;
+        statistics = executor.statistics();
+        storeMetrics = new LogKVMetrics(store, "server");
+        storeMetrics.bindTo(registry);
+        collections.bindTo(registry);
+        new JvmMemoryMetrics().bindTo(registry);
+        new ProcessorMetrics().bindTo(registry);
+        new FileDescriptorMetrics().bindTo(registry);
+        new UptimeMetrics().bindTo(registry);
+        for (Counter counter : Counter.values()) {
+            String field = lowerCase(counter);
+            // Prometheus ends a counter's name with "total".
+            count(
+                    field.replaceFirst("^total_", ""),
+                    help(field),
+                    Tags.empty(),
+                    s -> s.get(counter));
+        }
+        for (Statistics.Gauge gauge : Statistics.Gauge.values()) {
+            Gauge.builder(PREFIX + lowerCase(gauge), statistics, s -> s.get(gauge))
+                    .description(help(lowerCase(gauge)))
+                    .register(registry);
+        }
+        Gauge.builder(PREFIX + "headroom", store, LogKV::headroomBytes)
+                .baseUnit("bytes")
+                .description("Bytes that can be written before the disk is full")
+                .register(registry);
+    }
+
+    Page scrape() {
+        // Series of commands and errors appear on first use; most of them would always be zero.
+        for (Command command : executor.commands().all()) {
+            if (isUsed(command) && registered.add("command " + command.name())) {
+                register(command);
+            }
+        }
+        for (String code : statistics.errors().keySet()) {
+            if (registered.add("error " + code)) {
+                count(
+                        "errors",
+                        "Error replies by their code",
+                        Tags.of("code", code),
+                        s -> s.errors().getOrDefault(code, 0L));
+            }
+        }
+        return new Page(HttpResponseStatus.OK, CONTENT_TYPE, registry.scrape());
+    }
+
+    @Override
+    public void close() {
+        storeMetrics.close();
+        collections.close();
+        registry.close();
+    }
+
+    private boolean isUsed(Command command) {
+        return statistics.get(command, CommandCounter.CALLS) > 0
+                || statistics.get(command, CommandCounter.REJECTED_CALLS) > 0;
+    }
+
+    private void register(Command command) {
+        Tags tags = Tags.of("command", command.name());
+        for (CommandCounter counter : CommandCounter.values()) {
+            boolean isTime = counter == CommandCounter.NANOS;
+            count(
+                    "command_" + (isTime ? "seconds" : lowerCase(counter)),
+                    help(isTime ? "usec of commandstats" : lowerCase(counter) + " of commandstats"),
+                    tags,
+                    s -> s.get(command, counter) / (isTime ? 1e9 : 1));
+        }
+    }
+
+    private void count(String name, String help, Tags tags, ToDoubleFunction<Statistics> value) {
+        FunctionCounter.builder(PREFIX + name, statistics, value)
+                .description(help)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private static String help(String field) {
+        return "Corresponds to " + field + " in INFO";
+    }
+
+    private static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}
