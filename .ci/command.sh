@@ -6,7 +6,9 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv command.XXXXXX")
 installed=
+server=
 clean() {
+    [ -z "$server" ] || kill "$server"
     [ -z "$installed" ] || dpkg --purge logkv >/dev/null
     rm -rf "$work"
 }
@@ -52,6 +54,30 @@ done
 expect "java -jar" "4411.99" "$JAVA_HOME/bin/java" -jar "$work"/logkv-*/lib/logkv-cli-*.jar get "a store" btc
 expect "no JDK" "apt-get install" env -i PATH=/usr/bin:/bin LOGKV_JDK_DIRS=/nowhere ./kv --version
 
+# Sends a request to the address that the server's log gives after a prefix, and prints the answer.
+ask() {
+    local port
+    port=$(sed -n "s|.* ${1}127.0.0.1:\([0-9]*\).*|\1|p" "$work/server.log")
+    exec 3<>"/dev/tcp/127.0.0.1/$port"
+    printf '%b' "$2" >&3
+    cat <&3
+}
+"${command[@]}" ./kv serve "a store" --port 0 --http-port 0 2>"$work/server.log" &
+server=$!
+for _ in $(seq 300); do
+    ! grep -q 'ready for' "$work/server.log" || break
+    sleep 0.1
+done
+expect "serve" "4411.99" ask "clients on " 'KV.GET "" btc\r\nQUIT\r\n'
+expect "metrics" "jvm_gc_" ask "and http://" 'GET /metrics HTTP/1.0\r\n\r\n'
+kill "$server"
+status=0
+wait "$server" || status=$?
+server=
+expect "SIGTERM" "exit code 0" echo "exit code $status"
+expect "no warning from the JVM or a library" "none" \
+    sh -c '! grep -Ev "Z (INFO|WARNING accepting only) " "$1" && echo none' - "$work/server.log"
+
 if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/null 2>&1; then
     installed=yes
     dpkg --install "$root"/distribution/target/*.deb >/dev/null
@@ -66,6 +92,8 @@ if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/nul
     expect "completion" "checkpoint" bash -c \
         '. /usr/share/bash-completion/completions/logkv; COMP_WORDS=(logkv che); COMP_CWORD=1
         _complete_logkv; echo "${COMPREPLY[@]}"'
+    ! command -v systemd-analyze >/dev/null || expect "systemd unit" "valid" \
+        sh -c '[ -z "$(systemd-analyze verify --man=no logkv.service 2>&1)" ] && echo valid'
     ! command -v man >/dev/null || expect "man page" "Print the value of a key." man --warnings logkv
 fi
 echo "$passed passed, 0 failed"

@@ -156,6 +156,26 @@
                                     <type>file</type>
                                     <dst>/usr/share/doc/logkv/copyright</dst>
                                 </data>
+                                <data>
+                                    <src>${project.basedir}/src/systemd/logkv.service</src>
+                                    <type>file</type>
+                                    <dst>/usr/lib/systemd/system/logkv.service</dst>
+                                </data>
+                                <data>
+                                    <src>${project.basedir}/src/systemd/logkv.conf</src>
+                                    <type>file</type>
+                                    <dst>/usr/lib/sysusers.d/logkv.conf</dst>
+                                </data>
+                                <data>
+                                    <src>${project.basedir}/src/systemd/logkv.default</src>
+                                    <type>file</type>
+                                    <dst>/etc/default/logkv</dst>
+                                    <conffile>true</conffile>
+                                    <mapper>
+                                        <type>perm</type>
+                                        <filemode>600</filemode>
+                                    </mapper>
+                                </data>
                             </dataSet>
                         </configuration>
                     </execution>

@@ -49,6 +49,14 @@
             <fileMode>0644</fileMode>
         </file>
     </files>
+    <fileSets>
+        <fileSet>
+            <directory>src/systemd</directory>
+            <outputDirectory>share/systemd</outputDirectory>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+    </fileSets>
     <dependencySets>
         <dependencySet>
             <outputDirectory>lib</outputDirectory>
