@@ -2,12 +2,9 @@ package dev.logkv.server.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.TestServer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,16 +111,20 @@ class SortCommandTest {
     }
 
     @Test
-    void keyPositions_ofSort_includeTheLastDestination() {
-        assertThat(keysOf("SORT l")).containsExactly("l");
-        assertThat(keysOf("SORT l BY store GET store LIMIT 0 1")).containsExactly("l");
-        assertThat(keysOf("SORT l STORE a ALPHA store b")).containsExactly("l", "b");
+    void sort_beyondTheMemoryLimit_failsUnlessItNeedsOnlyAPart() {
+        server.restart(options -> options.memoryBytes(64 << 20));
+        String element = "x".repeat(100_000);
+        for (int i = 1; i <= 100; i++) {
+            server.expect("RPUSH l " + element, ":" + i);
+        }
+        assertThat(server.run("SORT l ALPHA LIMIT 0 1")).startsWith("-OOM");
+        server.expect("SORT l BY nosort LIMIT 50 1", "[" + element + "]");
     }
 
-    private static List<String> keysOf(String command) {
-        var table = new CommandTable();
-        SortCommand.declare(table);
-        byte[][] request = Stream.of(command.split(" ")).map(Text::bytes).toArray(byte[][]::new);
-        return table.find(request).keys().keysOf(request).stream().map(Text::of).toList();
+    @Test
+    void getKeys_ofSort_namesTheLastDestination() {
+        server.expect("COMMAND GETKEYS SORT l", "[l]");
+        server.expect("COMMAND GETKEYS SORT l BY store GET store LIMIT 0 1", "[l]");
+        server.expect("COMMAND GETKEYS SORT l STORE a ALPHA store b", "[l, b]");
     }
 }
