@@ -12,6 +12,10 @@ import dev.logkv.server.executor.Statistics.Gauge;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.Text;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,6 +55,9 @@ public final class InfoCommand {
     }
 
     private static final int RUN_ID_BYTES = 20;
+
+    /** Linux's {@code USER_HZ}. */
+    private static final double TICKS_PER_SECOND = 100;
 
     private final Executor executor;
     private final Statistics statistics;
@@ -177,14 +184,20 @@ public final class InfoCommand {
     private static void replication(Report report) {
         report.add("role", "master");
         report.add("connected_slaves", 0);
+        report.add("master_repl_offset", 0);
     }
 
-    /** Java reports only the sum of user and system time. */
+    /** Java reports only the sum of the two times, so they come from Linux's {@code /proc}. */
     private static void cpu(Report report) {
-        ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .ifPresent(time -> report.add("used_cpu", decimal(time.toMillis() / 1000.0)));
+        try {
+            String status =
+                    Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
+            String[] afterName = status.substring(status.lastIndexOf(')') + 2).split(" ");
+            report.add("used_cpu_sys", decimal(Long.parseLong(afterName[12]) / TICKS_PER_SECOND));
+            report.add("used_cpu_user", decimal(Long.parseLong(afterName[11]) / TICKS_PER_SECOND));
+        } catch (IOException _) {
+            // On other systems the section is empty.
+        }
     }
 
     private void commands(Report report) {

@@ -141,18 +141,21 @@ public final class Overlay {
 
     /** Returns the pending writes and empties the overlay, which ends the round. */
     public Effects drain() {
-        var changed = new ArrayList<Effects.Changes>();
-        buckets.forEach(
-                (name, view) -> {
-                    if (view.hasChanges()) {
-                        changed.add(view.changes(name));
-                    }
-                });
-        var effects = new Effects(changed, bytes, grows);
-        buckets.clear();
-        bytes = 0;
-        grows = false;
-        return effects;
+        try {
+            var changed = new ArrayList<Effects.Changes>();
+            buckets.forEach(
+                    (name, view) -> {
+                        if (view.hasChanges()) {
+                            changed.add(view.changes(name));
+                        }
+                    });
+            return new Effects(changed, bytes, grows);
+        } finally {
+            // Also if the heap is exhausted: the next round must not commit these writes.
+            buckets.clear();
+            bytes = 0;
+            grows = false;
+        }
     }
 
     /** Accounts for a change that is about to be made, and returns its serial number. */

@@ -33,7 +33,7 @@ class InfoCommandTest {
         assertThat(titles("INFO cpu SERVER cpu nosuch")).containsExactly("Server", "CPU");
         server.expect(
                 "INFO cluster replication",
-                "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n");
+                "# Replication\r\nrole:master\r\nconnected_slaves:0\r\nmaster_repl_offset:0\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n");
         server.run("HELLO 3");
         server.expect("INFO nosuch", "txt:");
     }
