@@ -46,15 +46,16 @@ public final class BlockedClients {
         if (!remove(client)) {
             return false;
         }
-        executor.submit(
-                () -> {
-                    if (error == null) {
-                        outbox.reply(client, ReplyBuffer::nilArray);
-                    } else {
-                        outbox.error(client, error);
-                    }
-                    executor.wake(client);
-                });
+        executor.rounds()
+                .submit(
+                        () -> {
+                            if (error == null) {
+                                outbox.reply(client, ReplyBuffer::nilArray);
+                            } else {
+                                outbox.error(client, error);
+                            }
+                            executor.rounds().wake(client);
+                        });
         return true;
     }
 

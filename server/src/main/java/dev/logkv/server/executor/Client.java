@@ -99,7 +99,7 @@ public final class Client implements Caller {
     /** Learns that no more input will come. The requests that have arrived still run. */
     public void inputEnded() {
         inputEnded = true;
-        executor.wake(this);
+        executor.rounds().wake(this);
     }
 
     /** Learns that the transport has sent or discarded some output. */

@@ -46,9 +46,9 @@ public final class Pause {
         executor.keyspace().setKeepsExpired(false);
         for (Client client : List.copyOf(held)) {
             release(client);
-            executor.wake(client);
+            executor.rounds().wake(client);
         }
-        executor.scheduleRound(); // for blocked clients whose keys are ready
+        executor.rounds().scheduleRound(); // for blocked clients whose keys are ready
     }
 
     boolean isActive() {
