@@ -25,9 +25,17 @@ final class Oracle {
 
     private Oracle() {}
 
-    /** Returns whether Redis specifies the effects of a request. */
+    /** Returns false if a request has unspecified effects, or meets a known difference. */
     static boolean covers(Request request) {
-        return !(sortsWithTies(request) && request.has("STORE"));
+        return switch (request.name()) {
+            case "SORT" -> !(sortsWithTies(request) && request.has("STORE"));
+            // Redis negates the rank without checking for overflow.
+            case "LPOS" -> !request.has(Long.toString(Long.MIN_VALUE));
+            case "BLMPOP", "BZMPOP" -> isPlainTimeout(request.word(1));
+            case "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX" ->
+                    isPlainTimeout(request.words().getLast());
+            default -> true;
+        };
     }
 
     /** Returns the requests that must directly precede one, for {@link #agree}. */
@@ -74,10 +82,7 @@ final class Oracle {
             return true;
         }
         if (isError(redis) || isError(logkv)) {
-            // Redis converts a timeout beyond 64 bits without a check, and finds it negative.
-            return redis.equals("-ERR timeout is negative")
-                    && logkv.equals("-ERR timeout is out of range")
-                    && request.words().stream().anyMatch(w -> Numbers.parseLenient(w) > 9e15);
+            return false;
         }
         if (request.name().matches("B?Z.*") && hasNegativeZero(redis, logkv, probe)) {
             return agree(request, unsigned(redis), unsigned(logkv), unsigned(probe));
@@ -108,6 +113,11 @@ final class Oracle {
         return reply instanceof Aggregate aggregate
                 ? aggregate.elements().stream().flatMap(e -> leaves(e).stream()).toList()
                 : List.of(reply.toString());
+    }
+
+    /** Redis parses a timeout as a long double, and reports one beyond 64 bits as negative. */
+    private static boolean isPlainTimeout(String seconds) {
+        return !seconds.matches(".*e-?\\d{3,}") && !(Numbers.parseLenient(seconds) > 9e15);
     }
 
     /** Redis leaves elements with equal alphabetic weights in any order. */

@@ -50,16 +50,17 @@ final class Workload {
         }
         var batch = new ArrayList<Request>();
         int length = random.nextInt(1, arguments.chance(50) ? 4 : 40);
-        int multi = arguments.chance(25) ? random.nextInt(length) : length;
-        boolean watches = arguments.chance(40);
+        int multi = arguments.chance(35) ? random.nextInt(length) : length;
         for (int i = 0; i < length && (i == 0 || !Oracle.endsBatch(batch.getLast())); i++) {
-            if (watches && multi < length && i == Math.max(0, multi - 2)) {
-                batch.add(arguments.build(Template.parse("WATCH {key}")));
-            }
             if (i == multi) {
                 batch.add(Request.of("MULTI"));
             }
-            add(batch, i >= multi);
+            Request request = draw(i >= multi);
+            if (i + 1 == multi && multi < length && arguments.chance(60)) {
+                // EXEC will show whether this request counts as a change.
+                batch.add(Request.of("WATCH", request.word(arguments.chance(80) ? 1 : 2)));
+            }
+            add(batch, request, i >= multi);
         }
         if (batch.contains(Request.of("MULTI")) || arguments.chance(1)) {
             batch.add(Request.of(arguments.chance(95) ? "EXEC" : "DISCARD"));
@@ -67,8 +68,7 @@ final class Workload {
         return batch;
     }
 
-    private void add(List<Request> batch, boolean inTransaction) {
-        Request request = draw(inTransaction);
+    private static void add(List<Request> batch, Request request, boolean inTransaction) {
         String name = request.name();
         if (blocks(request) && !inTransaction) {
             String key = request.word(name.endsWith("MPOP") ? 3 : 1);
