@@ -4,6 +4,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -172,6 +173,8 @@ public final class ListCommands {
             }
             item.save("ltrim");
         } else if (item.exists()) {
+            // Redis reports a change even if it removes nothing.
+            call.keyspace().events().add(new KeyEvent.Modified(item.key()));
             item.notify(Type.LIST.eventClass(), "ltrim");
         }
         call.reply().ok();

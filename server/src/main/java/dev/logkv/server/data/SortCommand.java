@@ -221,7 +221,11 @@ public final class SortCommand {
             start++;
         }
         String error = "ERR One or more scores can't be converted into double";
-        // The addition turns -0 into 0.
-        return end == 0 ? 0 : Numbers.parseDouble(Arrays.copyOfRange(text, start, end), error) + 0;
+        double score =
+                end == 0 ? 0 : Numbers.parseDouble(Arrays.copyOfRange(text, start, end), error);
+        if (score != 0 && Math.abs(score) < Double.MIN_NORMAL) {
+            throw new CommandException(error); // an underflow for strtod
+        }
+        return score + 0; // turns -0 into 0
     }
 }

@@ -36,6 +36,25 @@ class RedisRepliesTest {
     }
 
     @Test
+    void ltrim_thatRemovesNothing_failsAWatchingTransaction() {
+        server.run("RPUSH l a");
+        server.run("WATCH l");
+        server.run("LTRIM l 0 -1");
+        server.run("MULTI");
+
+        server.expect("EXEC", "*nil");
+    }
+
+    @Test
+    void sort_subnormalScore_isAnError() {
+        server.run("RPUSH l 0 1e-307");
+        server.expect("SORT l", "[0, 1e-307]");
+
+        server.run("RPUSH l -1e-310");
+        server.expect("SORT l", "-ERR One or more scores can't be converted into double");
+    }
+
+    @Test
     void keys_patternThatRedisGivesUpOn_matches() {
         server.client().call("MSET", "", "1", "a".repeat(2000), "2");
 

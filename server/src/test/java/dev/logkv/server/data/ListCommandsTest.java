@@ -166,7 +166,6 @@ class ListCommandsTest {
         server.expect("LPOP l 0", "[]");
         server.expect("LREM l 0 z", ":0");
         server.expect("LINSERT l AFTER z b", ":-1");
-        server.expect("LTRIM l 0 -1", "+OK");
         server.expect("LPUSHX none a", ":0");
         assertThat(emptyTransaction(watcher)).isEqualTo("[]");
 
