@@ -4,7 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.core.importer.ImportOption;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import java.time.Instant;
@@ -32,7 +32,9 @@ class LayerRuleTest {
                     "http");
 
     private static final JavaClasses CLASSES =
-            new ClassFileImporter().withImportOption(LayerRuleTest::isMain).importPackages(ROOT);
+            new ClassFileImporter()
+                    .withImportOption(new ImportOption.DoNotIncludeTests())
+                    .importPackages(ROOT);
 
     @Test
     void packages_useOnlyEarlierLayers() {
@@ -78,11 +80,5 @@ class LayerRuleTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "java.net..")
                 .check(CLASSES);
-    }
-
-    private static boolean isMain(Location location) {
-        return !location.contains("Test")
-                && !location.contains("/testing/")
-                && !location.contains("/test-classes/");
     }
 }

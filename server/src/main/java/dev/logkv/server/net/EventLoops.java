@@ -12,7 +12,9 @@ public final class EventLoops {
 
     public static EventLoop start(String threadName) {
         return new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory(threadName), NioIoHandler.newFactory())
+                        1,
+                        new DefaultThreadFactory(threadName),
+                        NioIoHandler.newFactory(OrderedSelector.PROVIDER))
                 .next();
     }
 

@@ -1,0 +1,113 @@
+package dev.logkv.server.net;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ProtocolFamily;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.Pipe;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.spi.AbstractSelectableChannel;
+import java.nio.channels.spi.AbstractSelector;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A selector that keeps ready channels in the order in which the operating system reports them,
+ * which on Linux is that of arrival. The JDK's own puts them into a hash set. A request could then
+ * overtake one that was sent earlier on another connection, which clients of Redis do not expect.
+ */
+final class OrderedSelector extends AbstractSelector {
+    static final SelectorProvider PROVIDER = new Provider();
+
+    private final Selector delegate = Selector.open();
+    private final Set<SelectionKey> selected = new LinkedHashSet<>();
+
+    private OrderedSelector() throws IOException {
+        super(PROVIDER);
+    }
+
+    @Override
+    protected SelectionKey register(
+            AbstractSelectableChannel channel, int operations, @Nullable Object attachment) {
+        try {
+            return channel.register(delegate, operations, attachment);
+        } catch (ClosedChannelException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public Set<SelectionKey> keys() {
+        return delegate.keys();
+    }
+
+    @Override
+    public Set<SelectionKey> selectedKeys() {
+        return selected;
+    }
+
+    @Override
+    public int selectNow() throws IOException {
+        return delegate.selectNow(selected::add);
+    }
+
+    @Override
+    public int select(long timeoutMillis) throws IOException {
+        return delegate.select(selected::add, timeoutMillis);
+    }
+
+    @Override
+    public int select() throws IOException {
+        return delegate.select(selected::add);
+    }
+
+    @Override
+    public Selector wakeup() {
+        delegate.wakeup();
+        return this;
+    }
+
+    @Override
+    protected void implCloseSelector() throws IOException {
+        delegate.close();
+    }
+
+    /** Opens ordered selectors, and the JDK's own channels. */
+    private static final class Provider extends SelectorProvider {
+        @Override
+        public AbstractSelector openSelector() throws IOException {
+            return new OrderedSelector();
+        }
+
+        @Override
+        public DatagramChannel openDatagramChannel() throws IOException {
+            return DatagramChannel.open();
+        }
+
+        @Override
+        public DatagramChannel openDatagramChannel(ProtocolFamily family) throws IOException {
+            return DatagramChannel.open(family);
+        }
+
+        @Override
+        public Pipe openPipe() throws IOException {
+            return Pipe.open();
+        }
+
+        @Override
+        public ServerSocketChannel openServerSocketChannel() throws IOException {
+            return ServerSocketChannel.open();
+        }
+
+        @Override
+        public SocketChannel openSocketChannel() throws IOException {
+            return SocketChannel.open();
+        }
+    }
+}
