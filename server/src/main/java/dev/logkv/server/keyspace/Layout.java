@@ -67,13 +67,16 @@ public final class Layout {
     }
 
     private static void checkEmpty(Overlay overlay, String bucket) {
+        boolean hasEntries;
         try (Scan scan = overlay.bucket(bucket).scan(Range.all())) {
-            if (scan.next()) {
-                throw new IllegalStateException(
-                        "the bucket '"
-                                + bucket
-                                + "' holds data that no LogKV server wrote, but its name is reserved for Redis keys; nothing was changed. Move the data to another bucket");
-            }
+            hasEntries = scan.next();
+        }
+        if (hasEntries) {
+            overlay.drain(); // releases the cursor
+            throw new IllegalStateException(
+                    "the bucket '"
+                            + bucket
+                            + "' holds data that no LogKV server wrote, but its name is reserved for Redis keys; nothing was changed. Move the data to another bucket");
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * Fits key names, fields and members of any length into the store's keys. A long name is shortened
- * to a prefix and its SHA-256 digest, and the entry's value must then hold the full name.
+ * to a prefix and its SHA-256 digest, and the full name must then be stored elsewhere.
  */
 public final class Names {
 

@@ -15,6 +15,9 @@ public final class Numbers {
     /** The length of {@link Long#MIN_VALUE} in decimal. */
     private static final int INTEGER_BYTES_MAX = 20;
 
+    /** Any number of this many digits fits a long. */
+    private static final int EXACT_DIGITS_MAX = 18;
+
     static final int FLOAT_BYTES_MAX = 5 * 1024 - 1;
     static final Pattern DECIMAL =
             Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
@@ -42,7 +45,7 @@ public final class Numbers {
             return false;
         }
         for (int i = first; i < text.length; i++) {
-            if (text[i] < '0' || text[i] > '9') {
+            if (!isDigit(text[i])) {
                 return false;
             }
         }
@@ -68,8 +71,13 @@ public final class Numbers {
      * spelled out; NaN, overflow and underflow to zero are not.
      */
     public static double parseDouble(byte[] text, String error) {
-        if (isInteger(text)) {
-            return (double) parseInteger(text, error);
+        long digits = 0;
+        int count = 0;
+        for (; count < Math.min(text.length, EXACT_DIGITS_MAX) && isDigit(text[count]); count++) {
+            digits = digits * 10 + (text[count] - '0');
+        }
+        if (count > 0 && count == text.length) {
+            return (double) digits;
         }
         String string = text.length > FLOAT_BYTES_MAX ? "" : Text.of(text);
         double value = parseLenient(string);
@@ -124,5 +132,9 @@ public final class Numbers {
         }
         return rounded.scaleByPowerOfTen(-exponent).toPlainString()
                 + String.format(Locale.ROOT, "e%+03d", exponent);
+    }
+
+    private static boolean isDigit(byte character) {
+        return character >= '0' && character <= '9';
     }
 }

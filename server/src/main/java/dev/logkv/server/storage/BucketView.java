@@ -1,7 +1,6 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.Bucket;
-import dev.logkv.Cursor;
 import dev.logkv.Range;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -34,6 +33,8 @@ public final class BucketView {
 
     /** The same writes in key order. Most rounds never scan, so this is built on demand. */
     private @Nullable TreeMap<byte[], Write> sorted;
+
+    private @Nullable StoredCursor parked;
 
     BucketView(Overlay overlay, @Nullable Bucket stored) {
         this.overlay = overlay;
@@ -184,8 +185,21 @@ public final class BucketView {
         return gaps;
     }
 
-    @Nullable Cursor scanStored(Range range) {
-        return stored == null ? null : stored.scan(range);
+    @Nullable StoredCursor scanStored(Range range) {
+        StoredCursor reused = parked;
+        if (reused != null && reused.restart(range)) {
+            parked = null;
+            return reused;
+        }
+        return stored == null ? null : new StoredCursor(stored, range);
+    }
+
+    /** Keeps the cursor of a finished scan, if any, and closes the one that was kept before. */
+    void park(@Nullable StoredCursor cursor) {
+        if (parked != null) {
+            parked.close();
+        }
+        parked = cursor;
     }
 
     boolean hasChanges() {

@@ -152,9 +152,19 @@ public final class Overlay {
             return new Effects(changed, bytes, grows);
         } finally {
             // Also if the heap is exhausted: the next round must not commit these writes.
-            buckets.clear();
             bytes = 0;
             grows = false;
+            discardViews();
+        }
+    }
+
+    private void discardViews() {
+        try {
+            for (BucketView view : buckets.values()) {
+                view.park(null);
+            }
+        } finally {
+            buckets.clear();
         }
     }
 

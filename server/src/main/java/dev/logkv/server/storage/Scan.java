@@ -1,6 +1,5 @@
 package dev.logkv.server.storage;
 
-import dev.logkv.Cursor;
 import dev.logkv.Range;
 import java.util.Arrays;
 import java.util.Map;
@@ -14,14 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scan implements AutoCloseable {
 
-    /** Stepping over this many pending tombstones to the first entry records a gap. */
-    private static final int GAP_TOMBSTONES_MIN = 2;
-
     private final BucketView view;
     private final Overlay overlay;
     private final Range range;
     private final int prefixBytes;
-    private @Nullable Cursor cursor;
+    private @Nullable StoredCursor cursor;
 
     /** The key at the cursor, if it has not been returned yet. */
     private byte @Nullable [] storedKey;
@@ -35,7 +31,11 @@ public final class Scan implements AutoCloseable {
     private byte @Nullable [] value;
 
     private boolean started;
-    private long tombstones;
+
+    /**
+     * Whether it has passed a pending tombstone, which makes its start worth recording as a gap.
+     */
+    private boolean skipped;
 
     Scan(BucketView view, Overlay overlay, Range range, int prefixBytes) {
         this.view = view;
@@ -53,7 +53,7 @@ public final class Scan implements AutoCloseable {
     /** Advances to the next entry. Returns false if there is none. */
     public boolean next() {
         boolean found = advance();
-        if (!started && tombstones >= GAP_TOMBSTONES_MIN) {
+        if (!started && skipped) {
             view.gaps().add(found ? beforeKey() : Range.of(range.from(), range.to()), _ -> {});
         }
         started = true;
@@ -66,13 +66,13 @@ public final class Scan implements AutoCloseable {
 
     /** Returns the current value. A stored value is read only by this call. */
     public byte[] value() {
-        return value != null ? value : overlay.copy(Objects.requireNonNull(cursor).valueSegment());
+        return value != null ? value : overlay.copy(Objects.requireNonNull(cursor).value());
     }
 
     @Override
     public void close() {
         if (cursor != null) {
-            cursor.close();
+            view.park(cursor);
             cursor = null;
         }
     }
@@ -92,7 +92,7 @@ public final class Scan implements AutoCloseable {
             }
             Range gap = write.value() == null ? view.gaps().covering(write.key()) : null;
             if (gap != null) {
-                tombstones += GAP_TOMBSTONES_MIN;
+                skipped = true;
                 skip(gap);
                 continue;
             }
@@ -109,7 +109,7 @@ public final class Scan implements AutoCloseable {
             if (value != null) {
                 return true;
             }
-            tombstones++;
+            skipped = true;
         }
     }
 
@@ -133,11 +133,12 @@ public final class Scan implements AutoCloseable {
 
     private byte @Nullable [] peekStored() {
         while (storedKey == null && cursor != null) {
-            if (!cursor.next()) {
-                close();
+            byte[] candidate = cursor.next();
+            if (candidate == null) {
+                cursor.close();
+                cursor = null;
                 break;
             }
-            byte[] candidate = cursor.key();
             Range deleted = view.deletedRange(candidate);
             if (deleted == null) {
                 storedKey = candidate;
@@ -150,10 +151,10 @@ public final class Scan implements AutoCloseable {
     }
 
     /** Returns what is left of the scan's range after another range. */
-    private Range beyond(Range skipped) {
-        byte[] to = skipped.to();
+    private Range beyond(Range passed) {
+        byte[] to = passed.to();
         if (range.isReversed()) {
-            return range.after(DeletedRanges.startOf(skipped));
+            return range.after(DeletedRanges.startOf(passed));
         }
         // In reverse, nothing precedes the empty key, not even a pending write.
         return to == null ? Range.to(Bytes.EMPTY).reversed() : Range.of(to, range.to());
