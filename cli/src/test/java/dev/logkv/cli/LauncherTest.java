@@ -75,7 +75,7 @@ class LauncherTest {
 
             assertThat(modulePath(arguments)).containsAll(JARS).containsAll(LIBRARIES);
             assertThat(arguments)
-                    .contains("-Dio.netty.noUnsafe=true")
+                    .contains("-Dio.netty.noUnsafe=true", "-XX:+UseSerialGC", "-Xmn32m")
                     .doesNotContain("-XX:TieredStopAtLevel=1");
         }
     }
@@ -87,7 +87,7 @@ class LauncherTest {
 
         assertThat(arguments)
                 .containsSequence("-Xmx2g", "-XX:+UseG1GC", "-Xlog:gc*", "-p")
-                .doesNotContain("-XX:+UseSerialGC");
+                .doesNotContain("-XX:+UseSerialGC", "-Xmn32m");
     }
 
     /** Returns the entries of the module path, relative to the checkout. */
