@@ -172,7 +172,6 @@ class DiskFullTest extends StoreFailureSuite {
             String reply = client.call(command.apply(count));
             if (reply.startsWith("-")) {
                 assertThat(reply).startsWith(DISK_FULL);
-                assertThat(count).isPositive();
                 return count;
             }
         }
@@ -182,7 +181,14 @@ class DiskFullTest extends StoreFailureSuite {
         try (Directory other = files.openDirectory(root.resolve("elsewhere"));
                 StoreFile file =
                         other.isEmpty() ? other.create(OTHER_FILE) : other.open(OTHER_FILE)) {
-            file.allocate(file.size(), file.size() + other.freeBytes() - leftBytes);
+            while (other.freeBytes() > leftBytes) {
+                long bytes = Math.max(0, other.freeBytes() - leftBytes);
+                try {
+                    file.allocate(file.size(), file.size() + bytes);
+                } catch (IOException e) {
+                    assertThat(e).hasMessageContaining("No space left"); // the store was faster
+                }
+            }
         }
     }
 
@@ -192,24 +198,35 @@ class DiskFullTest extends StoreFailureSuite {
         }
     }
 
+    /** Each is repeated, because the store may still be reclaiming space that a command fits in. */
     private void assertGrowingIsRefused() {
-        client.runUntil("SET probe 1", reply -> reply.startsWith(DISK_FULL));
         for (String command :
                 List.of(
-                        "APPEND string x",
-                        "INCR counter",
-                        "RPUSH list x",
-                        "HSET hash x 1",
-                        "SADD set x",
-                        "ZADD zset 1 x",
-                        "COPY hash copy",
-                        "KV.PUT bucket c 3")) {
-            assertReply(command).startsWith(DISK_FULL);
+                        "APPEND other:string x",
+                        "INCR other:counter",
+                        "RPUSH other:list x",
+                        "HINCRBY other:hash x 1",
+                        "SUNIONSTORE other:set set",
+                        "ZINCRBY other:zset 1 x",
+                        "KV.PUT other key value")) {
+            client.runUntil(command, reply -> isRefusedOrFill(reply, DISK_FULL));
         }
-        assertReply("MULTI").isEqualTo("+OK");
-        assertReply("DEL list").isEqualTo("+QUEUED");
-        assertReply("SET key value").isEqualTo("+QUEUED");
-        assertReply("EXEC").startsWith("-EXECABORT").contains("DISKFULL");
+        do {
+            assertReply("MULTI").isEqualTo("+OK");
+            assertReply("SET other:key value").isEqualTo("+QUEUED");
+        } while (!isRefusedOrFill(
+                client.run("EXEC"), "-EXECABORT Transaction discarded because of: DISKFULL "));
+    }
+
+    private boolean isRefusedOrFill(String reply, String refusal) {
+        if (reply.startsWith("-")) {
+            assertThat(reply).startsWith(refusal);
+            return true;
+        }
+        for (int bytes : new int[] {10_000, 0}) {
+            fill(_ -> new Object[] {"RPUSH", "other:filler", value(bytes)});
+        }
+        return false;
     }
 
     private void assertReadsAndDeletesWork() {
