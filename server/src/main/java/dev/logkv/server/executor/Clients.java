@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class Clients {
     private static final System.Logger LOG = System.getLogger(Clients.class.getName());
 
+    /** What a client needs to log in, which must be possible however much the others hold. */
+    private static final long HANDSHAKE_BYTES = 1 << 10;
+
     private final Limits limits;
     private final Statistics statistics;
     private final Consumer<Client> ender;
@@ -197,12 +200,19 @@ public final class Clients {
         kill(client);
     }
 
-    /** Unauthenticated clients come first, so that they cannot displace others. */
+    /**
+     * Unauthenticated clients come first, so that they cannot displace others, unless they are only
+     * logging in.
+     */
     private Client largest(ToLongFunction<Client> bytes) {
         return byId.values().stream()
                 .filter(client -> bytes.applyAsLong(client) > 0)
                 .max(
-                        Comparator.comparing((Client client) -> !client.isAuthenticated())
+                        Comparator.comparing(
+                                        (Client client) ->
+                                                !client.isAuthenticated()
+                                                        && bytes.applyAsLong(client)
+                                                                > HANDSHAKE_BYTES)
                                 .thenComparing(client -> !client.isNoEvict())
                                 .thenComparingLong(bytes))
                 .orElseThrow();

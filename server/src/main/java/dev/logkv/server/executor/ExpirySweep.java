@@ -1,6 +1,7 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 
 /**
@@ -17,6 +18,7 @@ final class ExpirySweep {
     private final long bytesMax;
     private int nextDatabase;
     private int deleted;
+    private long nameBytes;
     private boolean interrupted;
 
     ExpirySweep(Keyspace keyspace, long bytesMax) {
@@ -27,6 +29,7 @@ final class ExpirySweep {
     /** Deletes a bounded number of keys. Returns whether more are due. */
     boolean run(Dispatcher dispatcher) {
         deleted = 0;
+        nameBytes = 0;
         interrupted = false;
         for (int i = 0; i < Keyspace.DATABASES && !interrupted; i++) {
             Database database = keyspace.database(nextDatabase);
@@ -36,8 +39,10 @@ final class ExpirySweep {
         return interrupted;
     }
 
-    private boolean mayDelete() {
-        interrupted = deleted++ >= KEYS_MAX || keyspace.overlay().bytes() >= bytesMax;
+    /** The names count too: the events retain them, and a long one is not part of the writes. */
+    private boolean mayDelete(Item item) {
+        interrupted = deleted++ >= KEYS_MAX || keyspace.overlay().bytes() + nameBytes >= bytesMax;
+        nameBytes += item.name().length;
         return !interrupted;
     }
 }

@@ -92,6 +92,7 @@ public final class Tracking {
                     "ERR the replies of KV.* commands are not tracked, and must not be cached");
         }
         List<byte[]> names = call.command().redisKeys().keysOf(call.request());
+        call.keyspace().overlay().retain((long) names.size() * Client.REGISTRATION_BYTES);
         call.defer(() -> names.forEach(name -> table.add(name, client.id())));
     }
 

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -138,20 +138,24 @@ public final class Database {
     }
 
     /** Deletes expired keys, oldest first, for as long as a condition holds. */
-    public void sweep(BooleanSupplier proceed) {
+    public void sweep(Predicate<Item> proceed) {
         if (counts().expiring() == 0) {
             return;
         }
         byte[] partition = {keyspace.partition(index)};
         Range due = Range.of(partition, Bytes.concat(partition, Bytes.ofLong(keyspace.now())));
         try (Scan scan = bucket(Layout.EXPIRY).scan(due, 1 + Long.BYTES)) {
-            while (scan.next() && proceed.getAsBoolean()) {
+            while (scan.next()) {
                 byte[] entryKey = Bytes.concat(partition, scan.key());
                 byte[] entry =
                         Objects.requireNonNull(
                                 bucket(Layout.KEYS).get(entryKey),
                                 "the expiry index names a missing key");
-                Item.ofEntry(this, entryKey, entry).deleteIfExpired();
+                Item item = Item.ofEntry(this, entryKey, entry);
+                if (!proceed.test(item)) {
+                    return;
+                }
+                item.deleteIfExpired();
             }
         }
     }

@@ -244,6 +244,23 @@ class OverloadTest extends SmallHeapSuite {
         assertThat(message).isEqualTo("closed");
     }
 
+    @Test
+    void tracking_moreKeysThanFit_invalidatesTheOldest() {
+        RespClient client = server.connect();
+        client.run("HELLO 3");
+        assertThat(client.run("CLIENT TRACKING ON")).isEqualTo("+OK");
+        assertThat(client.call(numbered("EXISTS", 0, 550_000))).startsWith("-OOM ");
+        String name = "x".repeat(100_000);
+        int invalidated = 0;
+        for (int i = 0; i < Effort.of(300, 4_000); i++) {
+            client.send("EXISTS", i + name);
+            for (String reply = client.read(); !reply.equals(":0"); reply = client.read()) {
+                assertThat(reply).isEqualTo(">[invalidate, [" + invalidated++ + name + "]]");
+            }
+        }
+        assertThat(invalidated).isPositive();
+    }
+
     private static void subscribe(int count) {
         for (RespClient client : connect(count)) {
             assertThat(client.run("SUBSCRIBE channel")).isEqualTo("[subscribe, channel, :1]");
