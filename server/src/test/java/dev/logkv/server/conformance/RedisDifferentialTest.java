@@ -89,20 +89,27 @@ class RedisDifferentialTest {
     private void runSession(InetSocketAddress redis, InetSocketAddress logkv, int protocol) {
         long end = Math.min(step + SESSION_COMMANDS, COMMANDS);
         while (step < end) {
+            List<Request> batch = List.of();
             try (var comparison = new Comparison(redis, logkv, protocol, succeeded)) {
                 comparison.compareData();
                 while (step < end) {
-                    List<Request> batch = workload.next();
+                    batch = workload.next();
                     step += batch.size();
                     comparison.run(batch);
                 }
                 comparison.compareData();
             } catch (Mismatch e) {
-                String place = "seed " + SEED + ", before step " + step + ", RESP" + protocol;
-                mismatches.putIfAbsent(e.subject, place + ": " + e.getMessage());
+                mismatches.putIfAbsent(e.subject, place(protocol) + e.getMessage());
                 Stream.of(redis, logkv).forEach(RedisDifferentialTest::flushAll);
+            } catch (RuntimeException e) {
+                throw new AssertionError(
+                        place(protocol) + "a reply is missing or malformed in " + batch, e);
             }
         }
+    }
+
+    private String place(int protocol) {
+        return "seed " + SEED + ", before step " + step + ", RESP" + protocol + ": ";
     }
 
     private LogKV open() {
