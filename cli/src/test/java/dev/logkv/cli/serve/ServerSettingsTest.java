@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,9 @@ class ServerSettingsTest {
     @Test
     void passwordFile_asEditorsSaveIt_givesThePassword() throws IOException {
         for (String form : List.of("%s", "%s\n", "%s\r\n", "\ufeff%s\r\n", "%s\n\n")) {
-            byte[] content = form.formatted(" gr\u00fcn ").getBytes(StandardCharsets.UTF_8);
+            byte[] content =
+                    String.format(Locale.ROOT, form, " gr\u00fcn ")
+                            .getBytes(StandardCharsets.UTF_8);
 
             assertThat(PasswordSource.ofFile(file(content), STREAMS)).isEqualTo(" gr\u00fcn ");
         }
