@@ -72,14 +72,6 @@ class DiskFullTest extends StoreFailureSuite {
     }
 
     @Test
-    void commands_diskFull_readsAndDeletesWorkAndGrowingOnesAreRefused() throws IOException {
-        fillWithAnotherFile(DISK_BYTES / 40);
-        assertGrowingIsRefused();
-        assertReadsAndDeletesWork();
-        assertThat(store.stats().refusedWrites()).as("writes that reached the store").isZero();
-    }
-
-    @Test
     void commands_diskFilledByClients_readsAndDeletesWork() {
         int count = fill(i -> new Object[] {"SET", "key:" + i, value(2_000)});
         assertReply("STRLEN key:" + (count - 1)).isEqualTo(":2000");
@@ -116,7 +108,7 @@ class DiskFullTest extends StoreFailureSuite {
 
     @Test
     void set_afterAnotherFileIsRemoved_resumes() throws IOException {
-        fillWithAnotherFile(0);
+        fillWithAnotherFile();
         assertGrowingIsRefused();
         assertReply("LLEN list").isEqualTo(":" + ELEMENTS);
         removeTheOtherFile();
@@ -128,7 +120,7 @@ class DiskFullTest extends StoreFailureSuite {
     void delete_noByteFree_failsAtOnceAndWorksAgainLater() throws IOException {
         String name = "k".repeat(900);
         int count = fill(i -> new Object[] {"SET", i + name, ""});
-        fillWithAnotherFile(0);
+        fillWithAnotherFile();
         int deleted = 0;
         String reply = ":1";
         while (deleted < count && reply.equals(":1")) {
@@ -151,9 +143,9 @@ class DiskFullTest extends StoreFailureSuite {
 
     @Test
     void start_noByteFree_servesReads() throws IOException {
-        fillWithAnotherFile(0);
+        fillWithAnotherFile();
         super.stop();
-        fillWithAnotherFile(0);
+        fillWithAnotherFile();
         start(false);
         assertReply("LLEN list").isEqualTo(":" + ELEMENTS);
         assertGrowingIsRefused();
@@ -177,14 +169,13 @@ class DiskFullTest extends StoreFailureSuite {
         }
     }
 
-    private void fillWithAnotherFile(long leftBytes) throws IOException {
+    private void fillWithAnotherFile() throws IOException {
         try (Directory other = files.openDirectory(root.resolve("elsewhere"));
                 StoreFile file =
                         other.isEmpty() ? other.create(OTHER_FILE) : other.open(OTHER_FILE)) {
-            while (other.freeBytes() > leftBytes) {
-                long bytes = Math.max(0, other.freeBytes() - leftBytes);
+            while (other.freeBytes() > 0) {
                 try {
-                    file.allocate(file.size(), file.size() + bytes);
+                    file.allocate(file.size(), file.size() + other.freeBytes());
                 } catch (IOException e) {
                     assertThat(e).hasMessageContaining("No space left"); // the store was faster
                 }

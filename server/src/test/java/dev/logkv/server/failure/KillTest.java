@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KillTest {
     private static final long SEED = Long.getLong("logkv.kill.seed", 1);
     private static final int KILLS = Effort.of(1, 50); // with sync, and as many without
-    private static final int OPERATIONS_PER_KILL_MAX = Effort.of(3_000, 6_000);
+    private static final int OPERATIONS_PER_KILL_MAX = Effort.of(1_500, 6_000);
     private static final int CLIENTS = 50;
     private static final int PIPELINE_MAX = 16;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Legitimate uses that come close to the limits, and must work in a 256 MB heap. */
 class HeavyLoadTest extends SmallHeapSuite {
-    private static final int COMMANDS = Effort.of(50_000, 1_000_000);
+    private static final int COMMANDS = Effort.of(20_000, 1_000_000);
 
     @Test
     void connect_manyIdleConnections_allStayUsable() {

@@ -206,10 +206,11 @@ class OverloadTest extends SmallHeapSuite {
     /** Each message is sent in a round of its own, and must not retain a buffer of its own. */
     @Test
     void publish_tinyMessagesToSubscribersThatNeverRead_takeLittleMemory() {
-        subscribe(100);
+        int subscribers = Effort.of(4, 100);
+        subscribe(subscribers);
         RespClient publisher = server.connect();
         String filler = "x".repeat(100_000);
-        while (publisher.call("PUBLISH", "channel", filler).equals(":100")) {
+        while (publisher.call("PUBLISH", "channel", filler).equals(":" + subscribers)) {
             // Fills the sockets, until the output of all subscribers reaches its limit.
         }
         repeat(

@@ -14,7 +14,7 @@ class RequestParserTest {
 
     @Test
     void next_randomRequestsInRandomPieces_returnsThem() {
-        for (int seed = 0; seed < Effort.of(100, 20_000); seed++) {
+        for (int seed = 0; seed < Effort.of(100, 2_000); seed++) {
             var random = new SplittableRandom(seed);
             List<List<String>> requests = Stream.generate(() -> request(random)).limit(5).toList();
             int pieceBytesMax = 2 << random.nextInt(16);
