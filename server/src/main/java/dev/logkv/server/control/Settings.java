@@ -56,7 +56,7 @@ final class Settings {
                 Setting.integer(
                         "maxclients",
                         1,
-                        Integer.MAX_VALUE,
+                        executor.limits().clientsMax(), // more may exhaust the file descriptors
                         clients::countMax,
                         clients::setCountMax),
                 Setting.integer(

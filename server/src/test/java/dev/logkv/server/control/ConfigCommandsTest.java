@@ -58,7 +58,8 @@ class ConfigCommandsTest {
             requirepass x | Unknown option or number of arguments for CONFIG SET - 'requirepass'
             dir elsewhere | Unknown option
             timeout 6 | (possibly related to argument 'timeout') - duplicate parameter
-            maxclients 0 | argument must be between 1 and 2147483647 inclusive
+            maxclients 0 | argument must be between 1 and 16384 inclusive
+            maxclients 16385 | argument must be between 1 and 16384 inclusive
             maxclients many | argument couldn't be parsed into an integer
             proto-max-bulk-len 1gb | argument must be between 1048576 and
             maxmemory 9999999999999gb | argument must be a memory value
