@@ -14,7 +14,7 @@ public record Write(byte[] key, byte @Nullable [] value, long deadline, long ser
     public static final long NO_DEADLINE = -1;
 
     /** The estimated heap overhead of a write, which also covers its framing in a batch. */
-    static final int OVERHEAD_BYTES = 128;
+    public static final int OVERHEAD_BYTES = 128;
 
     long bytes() {
         return (long) OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);

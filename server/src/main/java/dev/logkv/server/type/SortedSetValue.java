@@ -5,9 +5,11 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Write;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -113,12 +115,14 @@ public final class SortedSetValue extends MemberTable {
         }
         var keys = new ArrayList<byte[]>();
         Scored[] firstAndLast = new Scored[2];
+        long[] removalBytes = {0};
         long count =
                 forEach(
                         selection,
                         entry -> {
                             visitor.accept(entry);
                             firstAndLast[keys.isEmpty() ? 0 : 1] = entry;
+                            removalBytes[0] += writtenBytes(entry, false);
                             if (keys.size() < REMEMBERED_KEYS_MAX) {
                                 keys.add(indexKey(entry));
                             }
@@ -132,9 +136,13 @@ public final class SortedSetValue extends MemberTable {
         }
         Scored lowest = firstAndLast[selection.reversed() ? 1 : 0];
         Scored highest = firstAndLast[selection.reversed() ? 0 : 1];
-        // Copying a member takes two writes, and removing it one.
-        if (2 * (size() - count) < count) {
-            rebuildWithout(lowest, highest);
+        List<Selection> rest =
+                List.of(
+                        Selection.from(Bound.at(lowest, true), true),
+                        Selection.from(Bound.at(highest, true), false));
+        // Comparing the counts first spares a small removal from reading the rest.
+        if (2 * (size() - count) < count && copyFits(rest, removalBytes[0])) {
+            rebuildFrom(rest);
         } else {
             removeBetween(lowest, highest);
         }
@@ -168,11 +176,37 @@ public final class SortedSetValue extends MemberTable {
         return value != null;
     }
 
-    private void rebuildWithout(Scored lowest, Scored highest) {
+    /** Estimates the bytes that it takes to copy a member, or to remove it as part of a range. */
+    private static long writtenBytes(Scored entry, boolean copied) {
+        int length = entry.member().length;
+        long entryBytes = (long) Write.OVERHEAD_BYTES + Math.min(length, Names.SHORTENED_BYTES);
+        if (Names.isLong(length)) {
+            return 3 * entryBytes + (copied ? length : 0);
+        }
+        return copied ? 2 * entryBytes : entryBytes;
+    }
+
+    /** Returns whether copying some members writes at most a number of bytes. */
+    private boolean copyFits(List<Selection> parts, long bytesMax) {
+        long bytes = 0;
+        for (Selection part : parts) {
+            try (ScoreCursor cursor = open(part)) {
+                for (Scored entry = cursor.next(); entry != null; entry = cursor.next()) {
+                    bytes += writtenBytes(entry, true);
+                    if (bytes > bytesMax) {
+                        return false;
+                    }
+                }
+            }
+        }
+        return true;
+    }
+
+    private void rebuildFrom(List<Selection> parts) {
         var rest = new SortedSetValue(item.draft());
-        Consumer<Scored> copy = entry -> rest.add(entry.member(), entry.score());
-        forEach(Selection.from(Bound.at(lowest, true), true), copy);
-        forEach(Selection.from(Bound.at(highest, true), false), copy);
+        for (Selection part : parts) {
+            forEach(part, entry -> rest.add(entry.member(), entry.score()));
+        }
         long deadline = item.deadline();
         item.reset(Type.ZSET);
         if (rest.size() > 0) {
