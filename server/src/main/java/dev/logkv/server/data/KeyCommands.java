@@ -32,8 +32,9 @@ public final class KeyCommands {
                     .with(KeyPositions.ALL);
         }
         group.read("type", 2, "key", call -> call.reply().status(call.item(1).type().label()));
-        group.write("rename", 3, "key newkey", KeyCommands::rename).with(KeyPositions.FIRST_TWO);
-        group.write("renamenx", 3, "key newkey", call -> call.reply().integer(rename(call, false)))
+        // These grow because the new name can be as long as a value.
+        group.grow("rename", 3, "key newkey", KeyCommands::rename).with(KeyPositions.FIRST_TWO);
+        group.grow("renamenx", 3, "key newkey", call -> call.reply().integer(rename(call, false)))
                 .with(KeyPositions.FIRST_TWO);
         group.grow(
                         "copy",

@@ -80,6 +80,16 @@ class DiskFullTest extends StoreFailureSuite {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"RENAME", "RENAMENX"})
+    void rename_toLongNamesOnAFullDisk_leavesTheReserveToDeletes(String command) {
+        int count = fill(i -> new Object[] {"SET", "key:" + i, value(2_000)});
+        int renamed = fill(i -> new Object[] {command, "key:" + i, value(20_000)});
+        assertThat(renamed).isLessThan(count);
+        assertThat(store.stats().refusedWrites()).as("writes that reached the store").isZero();
+        assertReadsAndDeletesWork();
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {5_000, 30_000, 900_000})
     void set_afterDeletes_resumes(int valueBytes) {
         int count = fill(i -> new Object[] {"SET", "key:" + i, value(valueBytes)});
