@@ -2,6 +2,7 @@ package dev.logkv.cli.serve;
 
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
@@ -92,10 +93,8 @@ final class ServerRun {
 
     private static void reportBuckets(LogKV db) {
         List<String> names = new ArrayList<>();
-        try (Cursor cursor = db.scan(Range.all())) {
-            if (cursor.next()) {
-                names.add("'' (the default bucket)");
-            }
+        if (hasDefaultEntries(db)) {
+            names.add("'' (the default bucket)");
         }
         for (String name : db.bucketNames()) {
             if (!ReservedBuckets.contains(name)) {
@@ -110,6 +109,14 @@ final class ServerRun {
                             + (shown < names.size()
                                     ? " and " + (names.size() - shown) + " more"
                                     : ""));
+        }
+    }
+
+    private static boolean hasDefaultEntries(LogKV db) {
+        try (Cursor cursor = db.scan(Range.all())) {
+            return cursor.next();
+        } catch (LogKVException.Corruption _) {
+            return true; // the store has logged it, and the other keys can still be served
         }
     }
 

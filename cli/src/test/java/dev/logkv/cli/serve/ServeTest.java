@@ -2,7 +2,9 @@ package dev.logkv.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
 import dev.logkv.cli.command.ExitCodes;
@@ -48,16 +50,13 @@ class ServeTest {
         Path password = Files.writeString(temp.resolve("password"), "secret\n");
         start(store, "--port", 0, "--http-port", 0, "--sync", "--password-file", password);
 
-        List<String> lines = new ArrayList<>(List.of(""));
-        while (!lines.getLast().contains("ready")) {
-            lines.add(log.readLine());
-        }
-        assertThat(lines.subList(1, lines.size()))
+        List<String> lines = logUntilReady();
+        assertThat(lines)
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}Z [A-Z]+ .*"))
                 .anyMatch(line -> line.contains("fsynced before the reply"))
                 .anyMatch(line -> line.endsWith(": '' (the default bucket), trades\\n"))
                 .anyMatch(line -> line.matches(".*http://127.0.0.1:[1-9]\\d*/metrics.*"));
-        int port = Integer.parseInt(lines.getLast().replaceAll(".*127.0.0.1:(\\d+) .*", "$1"));
+        int port = portOf(lines.getLast());
         assertThat(exchange(port, "GET btc\r\nAUTH secret\r\nSET btc 1\r\n"))
                 .matches("-NOAUTH.*\r\n\\+OK\r\n\\+OK\r\n");
 
@@ -99,6 +98,36 @@ class ServeTest {
 
         assertThat(log.lines().toList()).last().asString().contains("'redis.keys' holds data");
         assertThat(process.waitFor()).isEqualTo(ExitCodes.UNUSABLE);
+    }
+
+    @Test
+    void serve_withACorruptDefaultBucket_servesTheOtherKeys() throws Exception {
+        try (LogKV db = LogKV.open(temp)) {
+            for (int i = 1_000; i < 2_000; i++) {
+                db.put(("k" + i).getBytes(StandardCharsets.UTF_8), new byte[100]);
+            }
+            db.compact();
+        }
+        try (var tables = Files.newDirectoryStream(temp, "*.table")) {
+            BitFlips.flip(tables.iterator().next(), 100);
+        }
+        start(temp, "--port", 0);
+
+        int port = portOf(logUntilReady().getLast());
+        assertThat(exchange(port, "KV.GET '' k1000\r\nINCR n\r\n")).matches("-CORRUPT.*\r\n:1\r\n");
+    }
+
+    private List<String> logUntilReady() throws IOException {
+        List<String> lines = new ArrayList<>();
+        do {
+            lines.add(log.readLine());
+            assertThat(lines).as("the log of a running server").doesNotContainNull();
+        } while (!lines.getLast().contains("ready"));
+        return lines;
+    }
+
+    private static int portOf(String readyLine) {
+        return Integer.parseInt(readyLine.replaceAll(".*127.0.0.1:(\\d+) .*", "$1"));
     }
 
     private void start(Object... arguments) throws IOException {
