@@ -13,6 +13,7 @@ public final class ReservedBuckets {
 
     private static final String STATE = "redis.state";
     private static final String MARKER_KEY = "layout";
+    private static final String MARKER_PREFIX = "LKVREDIS";
     private static final Set<String> NAMES =
             Set.of("redis.keys", "redis.elements", "redis.expiry", STATE);
 
@@ -26,7 +27,10 @@ public final class ReservedBuckets {
     /** Returns whether a server has used the store. Until then, the names are ordinary ones. */
     public static boolean areUsed(LogKV db) {
         Bucket state = db.findBucket(STATE);
-        return state != null && state.get(MARKER_KEY.getBytes(StandardCharsets.UTF_8)) != null;
+        byte[] marker =
+                state == null ? null : state.get(MARKER_KEY.getBytes(StandardCharsets.UTF_8));
+        return marker != null
+                && new String(marker, StandardCharsets.ISO_8859_1).startsWith(MARKER_PREFIX);
     }
 
     /**

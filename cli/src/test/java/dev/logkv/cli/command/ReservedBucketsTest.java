@@ -81,6 +81,16 @@ class ReservedBucketsTest {
     }
 
     @Test
+    void writes_storeWithItsOwnKeyNamedLikeTheMarker_areAllowed() {
+        Path own = temp.resolve("own");
+        for (String value : List.of("grid", "longer than the magic")) {
+            assertThat(Cli.run("put", own, "layout", value, "-b", "redis.state").exitCode())
+                    .isZero();
+        }
+        assertThat(Cli.run("drop", own, "redis.state").exitCode()).isZero();
+    }
+
+    @Test
     void exportAndApply_copyTheRedisKeys() {
         Path copy = temp.resolve("copy");
         byte[] export = Cli.run("export", store, "--all").outBytes();
