@@ -6,6 +6,7 @@ import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,9 @@ final class PasswordSource {
             throw CommandFailure.usage(
                     VARIABLE
                             + " has characters that the locale cannot decode; use --password-file");
+        }
+        if (value != null && value.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
+            throw CommandFailure.usage(VARIABLE + " is larger than 16 KiB");
         }
         return value == null ? null : value.replaceFirst("[\r\n]+\\z", "");
     }

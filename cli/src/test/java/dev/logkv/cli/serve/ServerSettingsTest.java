@@ -61,6 +61,13 @@ class ServerSettingsTest {
     }
 
     @Test
+    void passwordVariable_longerThanClientsMaySend_isRefused() {
+        String longest = "\u00e9".repeat(8 << 10);
+        assertThat(PasswordSource.ofVariable(longest)).isEqualTo(longest);
+        fails(() -> PasswordSource.ofVariable(longest + "x"), ExitCodes.USAGE, "16 KiB");
+    }
+
+    @Test
     void bind_beyondLoopback_needsAuthentication() throws IOException {
         fails(() -> settings("--bind", "0.0.0.0"), ExitCodes.USAGE, "give --password-file");
 
