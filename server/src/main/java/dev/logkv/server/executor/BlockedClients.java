@@ -67,7 +67,7 @@ public final class BlockedClients {
                         : executor.schedule(
                                 () -> interrupt(client, null), condition.timeoutMillis());
         client.blocked = new Blocked(call.command(), request, condition, timer);
-        client.beginWait(request);
+        client.beginWait(request, condition.keys().size());
         for (Key key : condition.keys()) {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
         }

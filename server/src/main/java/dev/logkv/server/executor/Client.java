@@ -273,9 +273,9 @@ public final class Client implements Caller {
         return request;
     }
 
-    void beginWait(byte[][] request) {
-        waitingBytes =
-                RequestParser.heapBytes(request) + (long) request.length * REGISTRATION_BYTES;
+    /** Starts to wait with a request, for which the server has registered a number of keys. */
+    void beginWait(byte[][] request, int keys) {
+        waitingBytes = RequestParser.heapBytes(request) + (long) keys * REGISTRATION_BYTES;
         executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, 1);
     }
 

@@ -107,8 +107,12 @@ public final class Dispatcher {
         runOutermost(next.client(), next.blocked().command(), next.blocked().request(), next.key());
     }
 
-    /** Runs work of the server's own like a command. A failure undoes it and is logged. */
-    void runInternal(Runnable work) {
+    /**
+     * Runs work of the server's own like a command. A failure undoes it and is logged.
+     *
+     * @return whether it has succeeded
+     */
+    boolean runInternal(Runnable work) {
         overlay.begin();
         try {
             work.run();
@@ -117,9 +121,11 @@ public final class Dispatcher {
             overlay.rollBack();
             keyspace.events().clear();
             failures.ofCommand(e);
+            return false;
         }
         outbox.setDependent(true);
         keyEvents.handle(null);
+        return true;
     }
 
     private void check(Client client, Command command, byte[][] request) {
@@ -176,13 +182,16 @@ public final class Dispatcher {
         }
         undoLog.clear();
         executor.statistics().addLookups(keyspace.hits(), keyspace.misses());
-        outbox.setDependent(roundHasWrites && overlay.accesses() != accesses);
+        boolean usedPendingWrites = overlay.accesses() != accesses;
+        outbox.setDependent(roundHasWrites && usedPendingWrites);
         if (wait == null) {
             outbox.end(client, command, from);
         } else {
             reply.truncate(from);
             executor.blocked().block(client, call, wait);
         }
+        // A reply is right even if an expired key is not deleted, but that key's event is not.
+        outbox.setDependent(usedPendingWrites);
         keyEvents.handle(client);
     }
 

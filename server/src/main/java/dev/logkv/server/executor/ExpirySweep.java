@@ -1,48 +1,80 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.keyspace.Database;
-import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.storage.Bytes;
+import java.util.Arrays;
 
 /**
  * Deletes expired keys that no command touches. It runs in a round of its own, so its failure never
- * affects a client, and alternates with the clients' rounds while it has a backlog.
+ * affects a client, and alternates with the clients' rounds while it has a backlog. It skips what
+ * it cannot read or delete, and tries that again every minute.
  */
 final class ExpirySweep {
     static final long INTERVAL_MILLIS = 100;
+
+    private static final long RETRY_MILLIS = 60_000;
 
     /** Twice the keys that the commands of one round can give a deadline, so that it catches up. */
     private static final int KEYS_MAX = 2048;
 
     private final Keyspace keyspace;
+    private final Dispatcher dispatcher;
+    private final Failures failures;
     private final long bytesMax;
+
+    /** For each database, the position in its expiry index up to which entries are skipped. */
+    private final byte[][] skipped = new byte[Keyspace.DATABASES][];
+
+    private long retriedMillis;
+    private long previousRunMillis;
     private int nextDatabase;
-    private int deleted;
+    private int visited;
     private long nameBytes;
     private boolean interrupted;
 
-    ExpirySweep(Keyspace keyspace, long bytesMax) {
+    ExpirySweep(Keyspace keyspace, Dispatcher dispatcher, Failures failures, long bytesMax) {
         this.keyspace = keyspace;
+        this.dispatcher = dispatcher;
+        this.failures = failures;
         this.bytesMax = bytesMax;
+        Arrays.fill(skipped, Bytes.EMPTY);
     }
 
     /** Deletes a bounded number of keys. Returns whether more are due. */
-    boolean run(Dispatcher dispatcher) {
-        deleted = 0;
+    boolean run() {
+        if (!interrupted && Math.abs(keyspace.now() - retriedMillis) >= RETRY_MILLIS) {
+            retriedMillis = keyspace.now();
+            Arrays.fill(skipped, Bytes.EMPTY);
+        }
+        visited = 0;
         nameBytes = 0;
         interrupted = false;
         for (int i = 0; i < Keyspace.DATABASES && !interrupted; i++) {
-            Database database = keyspace.database(nextDatabase);
+            sweep(keyspace.database(nextDatabase));
             nextDatabase = (nextDatabase + 1) % Keyspace.DATABASES;
-            dispatcher.runInternal(() -> database.sweep(this::mayDelete));
         }
+        previousRunMillis = keyspace.now();
         return interrupted;
     }
 
+    private void sweep(Database database) {
+        int index = database.index();
+        try {
+            database.visitDue(skipped[index], due -> expire(database, due));
+        } catch (RuntimeException e) {
+            failures.ofCommand(e);
+            // The index itself is unreadable, up to an unknown position.
+            skipped[index] = Bytes.ofLong(previousRunMillis);
+        }
+    }
+
     /** The names count too: the events retain them, and a long one is not part of the writes. */
-    private boolean mayDelete(Item item) {
-        interrupted = deleted++ >= KEYS_MAX || keyspace.overlay().bytes() + nameBytes >= bytesMax;
-        nameBytes += item.name().length;
+    private boolean expire(Database database, byte[] due) {
+        interrupted = visited++ >= KEYS_MAX || keyspace.overlay().bytes() + nameBytes >= bytesMax;
+        if (!interrupted && !dispatcher.runInternal(() -> nameBytes += database.expire(due))) {
+            skipped[database.index()] = due;
+        }
         return !interrupted;
     }
 }

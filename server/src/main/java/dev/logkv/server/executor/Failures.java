@@ -27,7 +27,9 @@ final class Failures {
         if (failure instanceof CommandException reply) {
             return reply;
         }
-        return CommandException.abort(describe(failure));
+        return CommandException.abort(
+                describe(failure)
+                        + (failure instanceof OutOfMemoryError ? "; nothing was changed" : ""));
     }
 
     /** Returns the error reply for a commit that has failed. */
@@ -37,7 +39,7 @@ final class Failures {
                         ? failure.getCause()
                         : failure;
         return describe(cause)
-                + (cause instanceof LogKVException.Io
+                + (cause instanceof LogKVException.Io || cause instanceof OutOfMemoryError
                         ? "; the write may or may not have been stored"
                         : "");
     }
@@ -49,8 +51,7 @@ final class Failures {
                     case LogKVException.Corruption e -> "CORRUPT " + e.getMessage();
                     case LogKVException.ReadOnly e -> "MISCONF " + e.getMessage();
                     case LogKVException e -> "IOERR " + e.getMessage();
-                    case OutOfMemoryError _ ->
-                            "OOM the server's heap is exhausted; nothing was changed";
+                    case OutOfMemoryError _ -> "OOM the server's heap is exhausted";
                     default -> "ERR internal error: " + failure;
                 };
         long now = System.nanoTime();

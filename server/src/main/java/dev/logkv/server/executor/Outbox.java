@@ -124,38 +124,38 @@ final class Outbox {
     }
 
     /**
-     * Sends everything and empties the outbox.
+     * Sends everything. The caller must then {@link #clear} the outbox, also if this throws.
      *
      * @param failure the error reply for a failed commit, or null if it succeeded
      */
     void send(@Nullable String failure) {
         byte[] error = failure == null ? null : encodeError(failure);
-        try {
-            for (int i = 0; i < outputs.size(); i++) {
-                switch (outputs.get(i)) {
-                    case Reply reply when error != null && reply.dependent() -> {
-                        statistics.addError(Objects.requireNonNull(failure));
-                        write(reply.client(), error, 0, error.length);
-                        reply.client().sendsResp3 = reply.resp3();
-                    }
-                    case Reply reply -> i = sendReplies(reply, i, error == null);
-                    case Message message when error != null && message.dependent() -> {}
-                    case Message message ->
-                            message.receivers().forEach(client -> send(client, message));
-                    case Close(Client client) -> finish(client);
+        for (int i = 0; i < outputs.size(); i++) {
+            switch (outputs.get(i)) {
+                case Reply reply when error != null && reply.dependent() -> {
+                    statistics.addError(Objects.requireNonNull(failure));
+                    write(reply.client(), error, 0, error.length);
+                    reply.client().sendsResp3 = reply.resp3();
                 }
+                case Reply reply -> i = sendReplies(reply, i, error == null);
+                case Message message when error != null && message.dependent() -> {}
+                case Message message ->
+                        message.receivers().forEach(client -> send(client, message));
+                case Close(Client client) -> finish(client);
             }
-            for (Client client : written) {
-                client.needsFlush = false;
-                client.transport.flush();
-            }
-        } finally {
-            written.clear();
-            outputs.clear();
-            replies.clear();
-            messageBytes = 0;
-            messages = 0;
         }
+        for (Client client : written) {
+            client.needsFlush = false;
+            client.transport.flush();
+        }
+    }
+
+    void clear() {
+        written.clear();
+        outputs.clear();
+        replies.clear();
+        messageBytes = 0;
+        messages = 0;
     }
 
     /** A muted reply is queued as an empty one, because it may mark a change of protocol. */

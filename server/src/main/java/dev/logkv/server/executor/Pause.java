@@ -62,7 +62,7 @@ public final class Pause {
         }
         held.add(client);
         client.heldRequest = request;
-        client.beginWait(request);
+        client.beginWait(request, 0);
         return true;
     }
 

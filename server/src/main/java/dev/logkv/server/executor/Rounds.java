@@ -81,7 +81,7 @@ final class Rounds {
         timer = new CommandTimer(executor.statistics(), executor.slowLog());
         keyEvents = new KeyEvents(executor, failures);
         dispatcher = new Dispatcher(executor, committer, outbox, failures, timer, keyEvents);
-        sweep = new ExpirySweep(keyspace, roundBytesMax);
+        sweep = new ExpirySweep(keyspace, dispatcher, failures, roundBytesMax);
     }
 
     /** A command may start in an almost full round, and the two must fit into one commit. */
@@ -171,13 +171,18 @@ final class Rounds {
             dispatcher.beginRound();
             if (lastRoundSwept) {
                 clients.closeIdle(keyspace.now(), executor.pubSub());
-                sweepDue = !executor.pause().isActive() && sweep.run(dispatcher);
+                sweepDue = !executor.pause().isActive() && sweep.run();
             } else {
                 runRequests();
             }
         } catch (RuntimeException | Error e) {
             failures.ofCommand(e);
+        } finally {
+            commitRound(); // also if the heap is too full to log the failure
         }
+    }
+
+    private void commitRound() {
         CompletableFuture<@Nullable Void> commit;
         try {
             Effects effects = keyspace.overlay().drain();
@@ -278,9 +283,16 @@ final class Rounds {
             outbox.send(failure == null ? null : failures.ofCommit(failure));
         } catch (RuntimeException | Error e) {
             // Some client has lost a reply, and would take the next one for it.
-            failures.ofCommand(e);
             clients.all().forEach(clients::kill);
+            failures.ofCommand(e);
+        } finally {
+            outbox.clear();
+            continueAfter(failure);
         }
+    }
+
+    /** Starts the next round if there is work, or completes a stop. */
+    private void continueAfter(@Nullable Throwable failure) {
         if (failure != null && roundHasEffects) {
             blocked.recheckAll(); // elements that the round had popped are back
         }

@@ -60,8 +60,9 @@ public final class Watches {
         }
     }
 
+    /** Its watchers stay dirty, so the key's later changes need not visit them again. */
     void modified(Key key) {
-        Set<Watcher> watchers = byKey.isEmpty() ? null : byKey.get(key);
+        Set<Watcher> watchers = byKey.isEmpty() ? null : byKey.remove(key);
         if (watchers != null) {
             watchers.forEach(watcher -> watcher.dirty = true);
         }

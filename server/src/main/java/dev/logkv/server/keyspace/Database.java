@@ -9,7 +9,6 @@ import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -128,7 +127,8 @@ public final class Database {
 
     /** Deletes all keys, in a time that does not depend on their number. */
     public void flush() {
-        if (counts().keys() > 0) {
+        // After a repair of the store, the count may be wrong.
+        if (counts().keys() != 0 || hasEntries()) {
             for (String name : List.of(Layout.KEYS, Layout.ELEMENTS, Layout.EXPIRY)) {
                 bucket(name).deleteRange(partitionRange());
             }
@@ -137,27 +137,37 @@ public final class Database {
         keyspace.events().add(new KeyEvent.Replaced(index));
     }
 
-    /** Deletes expired keys, oldest first, for as long as a condition holds. */
-    public void sweep(Predicate<Item> proceed) {
+    /**
+     * Visits the entries of the expiry index that are due, oldest first, until the visitor returns
+     * false. An entry starts with its deadline in eight bytes.
+     *
+     * @param after a lower bound for the entries, exclusive
+     */
+    public void visitDue(byte[] after, Predicate<byte[]> visitor) {
         if (counts().expiring() == 0) {
             return;
         }
-        byte[] partition = {keyspace.partition(index)};
-        Range due = Range.of(partition, Bytes.concat(partition, Bytes.ofLong(keyspace.now())));
-        try (Scan scan = bucket(Layout.EXPIRY).scan(due, 1 + Long.BYTES)) {
-            while (scan.next()) {
-                byte[] entryKey = Bytes.concat(partition, scan.key());
-                byte[] entry =
-                        Objects.requireNonNull(
-                                bucket(Layout.KEYS).get(entryKey),
-                                "the expiry index names a missing key");
-                Item item = Item.ofEntry(this, entryKey, entry);
-                if (!proceed.test(item)) {
-                    return;
-                }
-                item.deleteIfExpired();
+        Range due = Range.to(inPartition(Bytes.ofLong(keyspace.now()))).after(inPartition(after));
+        try (Scan scan = bucket(Layout.EXPIRY).scan(due, 1)) {
+            boolean proceeds = true;
+            while (proceeds && scan.next()) {
+                proceeds = visitor.test(scan.key());
             }
         }
+    }
+
+    /**
+     * Removes an entry that {@link #visitDue} has found, and deletes its key if that has expired.
+     * After a repair of the store, the key may be missing or have another deadline.
+     *
+     * @return the length of the key's name
+     */
+    public int expire(byte[] due) {
+        byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
+        Item item = Item.ofEntry(this, entryKey, bucket(Layout.KEYS).get(entryKey));
+        item.deleteIfExpired();
+        bucket(Layout.EXPIRY).delete(inPartition(due));
+        return item.name().length;
     }
 
     public int index() {
@@ -201,6 +211,12 @@ public final class Database {
         return new Item(this, name, entryKey, bucket(Layout.KEYS).get(entryKey));
     }
 
+    private boolean hasEntries() {
+        try (Scan scan = scanFrom(0)) {
+            return scan.next();
+        }
+    }
+
     private long firstSlot() {
         try (Scan scan = scanFrom(0)) {
             return scan.next() ? positionOf(scan.key()) >>> HASH_BITS : 0;
@@ -213,7 +229,11 @@ public final class Database {
     }
 
     private Range partitionRange() {
-        return Range.prefix(new byte[] {keyspace.partition(index)});
+        return Range.prefix(inPartition(Bytes.EMPTY));
+    }
+
+    private byte[] inPartition(byte[] key) {
+        return Bytes.concat(new byte[] {keyspace.partition(index)}, key);
     }
 
     private byte[] entryKey(long position, byte[] storedName) {

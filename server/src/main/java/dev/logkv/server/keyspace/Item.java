@@ -48,7 +48,7 @@ public final class Item {
         }
     }
 
-    static Item ofEntry(Database database, byte[] entryKey, byte[] entry) {
+    static Item ofEntry(Database database, byte[] entryKey, byte @Nullable [] entry) {
         byte[] name = Arrays.copyOfRange(entryKey, Database.KEY_PREFIX_BYTES, entryKey.length);
         return new Item(database, name, entryKey, entry);
     }

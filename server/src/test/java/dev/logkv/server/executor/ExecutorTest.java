@@ -94,6 +94,24 @@ class ExecutorTest {
     }
 
     @Test
+    void commit_exhaustsTheHeap_doesNotClaimThatNothingChanged() throws Exception {
+        committer.next = () -> CompletableFuture.failedFuture(new OutOfMemoryError("injected"));
+        assertThat(new Peer().exchange("SET k v"))
+                .isEqualTo(
+                        "-OOM the server's heap is exhausted; the write may or may not have been stored\r\n");
+    }
+
+    @Test
+    void commit_failureCannotBeReported_closesTheClientsAndTheNextRoundRuns() throws Exception {
+        var writer = new Peer();
+        committer.next = () -> CompletableFuture.failedFuture(new Unreportable());
+        writer.send("SET k v");
+        assertThat(writer.flushed.take()).isEqualTo("closed");
+        assertThat(new Peer().exchange("GET k")).isEqualTo("$-1\r\n");
+        assertThat(writer.flushed).isEmpty();
+    }
+
+    @Test
     void commit_fails_stillInvalidatesTrackedKeys() throws Exception {
         var cache = new Peer();
         cache.exchange("HELLO 3", "CLIENT TRACKING ON", "GET k");
@@ -125,6 +143,16 @@ class ExecutorTest {
                                         .toList());
         commit.complete(null);
         assertThat(sentAtStop.join()).containsExactly("+OK\r\n", "*-1\r\n");
+    }
+
+    /** Stands for a heap that is too full to build an error message. */
+    private static final class Unreportable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String getMessage() {
+            throw this;
+        }
     }
 
     /** Lets a test replace the next commit that has writes. */
@@ -198,6 +226,7 @@ class ExecutorTest {
         @Override
         public void abort() {
             client.closed();
+            flushed.add("closed");
         }
 
         @Override

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.server.testing.RespClient;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,24 @@ class StoreFailureTest extends StoreFailureSuite {
     }
 
     @Test
+    void sweep_corruptExpiryIndex_deletesKeysWithLaterDeadlines() throws IOException {
+        start(false);
+        // Entries without keys, so that the middle of the table belongs to the index.
+        for (int deadline = 0; deadline < KEYS; deadline++) {
+            store.bucket("redis.expiry").put(indexEntry(deadline), new byte[0]);
+        }
+        store.compact();
+        stop();
+        corruptTheOnlyTable();
+        start(false);
+
+        assertReply("SET key value PX 10").isEqualTo("+OK");
+        client.runUntil("PING", _ -> store.bucket("redis.expiry").get(indexEntry(0)) == null);
+        millis.addAndGet(100);
+        client.runUntil("DBSIZE", ":0"::equals);
+    }
+
+    @Test
     void commands_afterAFailedSync_readsWorkAndWritesNameTheCause() {
         start(true);
         assertReply("SET key value").isEqualTo("+OK");
@@ -58,6 +78,25 @@ class StoreFailureTest extends StoreFailureSuite {
             assertReply("MGET expiring key").isEqualTo("[nil, value]");
             assertReply("TTL expiring").isEqualTo(":-2");
         }
+    }
+
+    @Test
+    void get_expiredKeyThatCannotBeDeleted_publishesNoEvent() {
+        start(true);
+        assertReply("CONFIG SET notify-keyspace-events Ex").isEqualTo("+OK");
+        assertReply("SET key value PX 1000").isEqualTo("+OK");
+        simulated.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+        assertReply("SET other value").startsWith("-IOERR ");
+        try (var subscriber = new RespClient(server.address())) {
+            subscriber.run("SUBSCRIBE __keyevent@0__:expired");
+            millis.addAndGet(2_000);
+            assertReply("GET key").isEqualTo("nil");
+            assertThat(subscriber.run("PING")).isEqualTo("[pong, ]");
+        }
+    }
+
+    private static byte[] indexEntry(long deadline) {
+        return ByteBuffer.allocate(16).putLong(1, deadline).array();
     }
 
     /** Overwrites a few bytes in the middle of the table, and returns its name. */

@@ -47,6 +47,22 @@ class LimitsTest {
         assertThat(server.store().stats().sequence() - before).isEqualTo(10 * 3);
     }
 
+    @Test
+    void pause_requestWithManyArguments_countsOnlyItsSize() {
+        server.expect("CLIENT PAUSE 600000 WRITE", "+OK");
+        RespClient writer = server.connect();
+        writer.send("AUTH", PASSWORD).send((Object[]) ("DEL" + " k".repeat(2_000)).split(" "));
+        assertThat(writer.read()).isEqualTo("+OK");
+        server.client()
+                .runUntil(
+                        "INFO",
+                        info ->
+                                info.contains("blocked_clients:1")
+                                        || info.contains("evicted_clients:1"));
+        server.expect("CLIENT UNPAUSE", "+OK");
+        assertThat(writer.read()).isEqualTo(":0");
+    }
+
     /** A connection's name counts as exactly its length. */
     private static void holdAsName(RespClient client, int bytes) {
         assertThat(client.call("AUTH", PASSWORD)).isEqualTo("+OK");
