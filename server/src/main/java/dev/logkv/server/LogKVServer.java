@@ -1,21 +1,21 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
-import dev.logkv.LogKVException;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.http.HttpPort;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.SocketTransport;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Committer;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +42,8 @@ public final class LogKVServer implements AutoCloseable {
     /** The stores that have a server. Two executors would overwrite each other's updates. */
     private static final Set<LogKV> SERVED =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
+    private static final Set<String> STATEFUL = Set.of("SELECT", "MULTI", "WATCH");
 
     private final LogKV store;
     private final boolean ownsStore;
@@ -160,15 +162,22 @@ public final class LogKVServer implements AutoCloseable {
         return store;
     }
 
-    /** Runs one command on database 0, like {@link Session#execute(String...)}. */
+    /** Runs one command like {@link #execute(byte[]...)}, with arguments in UTF-8. */
     public Reply execute(String... command) {
-        try (Session session = session()) {
-            return session.execute(command);
-        }
+        return execute(Session.encode(command));
     }
 
-    /** Runs one command on database 0, like {@link Session#execute(byte[]...)}. */
+    /**
+     * Runs one command on database 0, like {@link Session#execute(byte[]...)}.
+     *
+     * @throws IllegalArgumentException for a command that affects later ones, such as {@code MULTI}
+     */
     public Reply execute(byte[]... command) {
+        String name = command.length == 0 ? "" : Text.excerpt(command[0]).toUpperCase(Locale.ROOT);
+        if (STATEFUL.contains(name)) {
+            throw new IllegalArgumentException(
+                    name + " would not affect the next call of execute; use a session()");
+        }
         try (Session session = session()) {
             return session.execute(command);
         }

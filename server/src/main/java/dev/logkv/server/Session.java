@@ -25,10 +25,7 @@ public final class Session implements AutoCloseable {
 
     /** Runs a command like {@link #execute(byte[]...)}, with arguments in UTF-8. */
     public Reply execute(String... command) {
-        return execute(
-                Arrays.stream(command)
-                        .map(word -> word.getBytes(StandardCharsets.UTF_8))
-                        .toArray(byte[][]::new));
+        return execute(encode(command));
     }
 
     /**
@@ -54,6 +51,12 @@ public final class Session implements AutoCloseable {
     @Override
     public void close() {
         transport.disconnect();
+    }
+
+    static byte[][] encode(String[] command) {
+        return Arrays.stream(command)
+                .map(word -> word.getBytes(StandardCharsets.UTF_8))
+                .toArray(byte[][]::new);
     }
 
     private static Reply decode(ByteBuffer input) {

@@ -60,6 +60,15 @@ class LogKVServerTest {
     }
 
     @Test
+    void execute_ofACommandThatNeedsASession_isRefused() {
+        for (String command : List.of("multi", "SELECT 1", "WATCH k")) {
+            assertThatThrownBy(() -> test.server().execute(command.split(" ")))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("session()");
+        }
+    }
+
+    @Test
     void session_refusesCommandsThatBreakOneReplyPerRequest() {
         try (Session session = test.server().session()) {
             for (String command : List.of("SUBSCRIBE a b", "HELLO 3", "CLIENT REPLY OFF")) {

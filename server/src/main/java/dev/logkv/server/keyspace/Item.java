@@ -1,6 +1,7 @@
 package dev.logkv.server.keyspace;
 
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Write;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -186,6 +187,10 @@ public final class Item {
 
     /** Replaces this key's value and deadline with copies of those of another key. */
     public void copyFrom(Item source) {
+        if (source.type == Type.HASH || source.type == Type.SET || source.type == Type.ZSET) {
+            int writesPerMember = source.type == Type.HASH ? 1 : 2;
+            keyspace().overlay().expectWrites(source.size * writesPerMember * Write.OVERHEAD_BYTES);
+        }
         adopt(source);
         if (!source.isInline()) {
             source.elements().copyTo(elements());

@@ -119,6 +119,11 @@ public final class Overlay {
         reserve(moreBytes);
     }
 
+    /** Fails the current command at once if writes of at least this size cannot fit. */
+    public void expectWrites(long size) {
+        checkFits(size, "the data that the command writes");
+    }
+
     /** Records that a command that can add data has written; see {@link Effects#grows}. */
     public void markGrowing() {
         grows = true;
@@ -170,9 +175,7 @@ public final class Overlay {
 
     /** Accounts for a change that is about to be made, and returns its serial number. */
     long beforeChange(Undo undo, long moreBytes) {
-        checkFits(
-                bytes + moreBytes - savepoints.getFirst().bytes(),
-                "the data that the command writes");
+        expectWrites(bytes + moreBytes - savepoints.getFirst().bytes());
         if (!undo.restoresStateSince(savepoints.getLast().serial())) {
             undoLog.add(undo);
         }

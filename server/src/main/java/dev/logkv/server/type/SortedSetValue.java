@@ -144,6 +144,7 @@ public final class SortedSetValue extends MemberTable {
         if (2 * (size() - count) < count && copyFits(rest, removalBytes[0])) {
             rebuildFrom(rest);
         } else {
+            item.keyspace().overlay().expectWrites(removalBytes[0]);
             removeBetween(lowest, highest);
         }
         return count;
