@@ -15,7 +15,7 @@ public final class ReservedBuckets {
     private static final String MARKER_KEY = "layout";
     private static final String MARKER_PREFIX = "LKVREDIS";
     private static final Set<String> NAMES =
-            Set.of("redis.keys", "redis.elements", "redis.expiry", STATE);
+            Set.of("redis.keys", "redis.elements", "redis.scores", "redis.expiry", STATE);
 
     private ReservedBuckets() {}
 

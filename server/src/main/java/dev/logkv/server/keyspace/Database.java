@@ -129,7 +129,8 @@ public final class Database {
     public void flush() {
         // After a repair of the store, the count may be wrong.
         if (counts().keys() != 0 || hasEntries()) {
-            for (String name : List.of(Layout.KEYS, Layout.ELEMENTS, Layout.EXPIRY)) {
+            for (String name :
+                    List.of(Layout.KEYS, Layout.ELEMENTS, Layout.SCORES, Layout.EXPIRY)) {
                 bucket(name).deleteRange(partitionRange());
             }
             bucket(Layout.STATE).delete(countsKey());

@@ -4,6 +4,7 @@ import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Write;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,10 +109,16 @@ public final class Item {
 
     /** Returns the elements. If the value was inline, it gets an empty set of them. */
     public Elements elements() {
-        if (id == NO_ID) {
-            id = keyspace().newId(database.index());
-        }
-        return new Elements(database.bucket(Layout.ELEMENTS), id);
+        return elementsIn(Layout.ELEMENTS);
+    }
+
+    /**
+     * Returns the score index of a sorted set, like {@link #elements}. It has its own bucket,
+     * because a scan first sorts all recent writes to its bucket, and this index is scanned all the
+     * time.
+     */
+    public Elements scores() {
+        return elementsIn(Layout.SCORES);
     }
 
     /**
@@ -125,7 +132,7 @@ public final class Item {
     /** Replaces any value with an empty, inline one without a deadline. */
     public void reset(Type newType) {
         if (id != NO_ID) {
-            elements().clear();
+            elementBuckets().forEach(bucket -> elementsIn(bucket).clear());
         }
         forget();
         type = newType;
@@ -193,7 +200,8 @@ public final class Item {
         }
         adopt(source);
         if (!source.isInline()) {
-            source.elements().copyTo(elements());
+            elementBuckets()
+                    .forEach(bucket -> source.elementsIn(bucket).copyTo(elementsIn(bucket)));
         }
         save();
     }
@@ -232,6 +240,19 @@ public final class Item {
             delete();
             notify('x', "expired");
         }
+    }
+
+    private List<String> elementBuckets() {
+        return type == Type.ZSET
+                ? List.of(Layout.ELEMENTS, Layout.SCORES)
+                : List.of(Layout.ELEMENTS);
+    }
+
+    private Elements elementsIn(String bucket) {
+        if (id == NO_ID) {
+            id = keyspace().newId(database.index());
+        }
+        return new Elements(database.bucket(bucket), id);
     }
 
     private void adopt(Item source) {

@@ -16,10 +16,11 @@ public final class Layout {
     // On disk: never change.
     static final String KEYS = "redis.keys";
     static final String ELEMENTS = "redis.elements";
+    static final String SCORES = "redis.scores";
     static final String EXPIRY = "redis.expiry";
     static final String STATE = "redis.state";
 
-    private static final List<String> RESERVED = List.of(KEYS, ELEMENTS, EXPIRY, STATE);
+    private static final List<String> RESERVED = List.of(KEYS, ELEMENTS, SCORES, EXPIRY, STATE);
     private static final byte[] MARKER_KEY = Text.bytes("layout");
     private static final byte[] MAGIC = Text.bytes("LKVREDIS");
     private static final int VERSION = 1;

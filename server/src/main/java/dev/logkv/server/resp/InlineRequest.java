@@ -22,7 +22,7 @@ final class InlineRequest {
      * commands to a local server in the body of a request.
      */
     static byte[][] split(String line) throws ProtocolException {
-        if (HTTP.matcher(line).matches()) {
+        if (mayBeHttp(line) && HTTP.matcher(line).matches()) {
             throw new ProtocolException("this port speaks the Redis protocol, not HTTP");
         }
         var request = new InlineRequest(line);
@@ -35,6 +35,13 @@ final class InlineRequest {
             }
         }
         return arguments.toArray(byte[][]::new);
+    }
+
+    /** Spares most requests the regular expression. */
+    private static boolean mayBeHttp(String line) {
+        return line.indexOf('/') >= 0
+                || line.indexOf(':') >= 0
+                || line.regionMatches(true, 0, "post", 0, 4);
     }
 
     private byte[] argument() throws ProtocolException {

@@ -27,8 +27,7 @@ final class MemberElements {
     private static final byte MEMBER = 0;
     private static final byte FULL_NAME = 1;
 
-    /** The entries of a type's own index. */
-    static final byte INDEX = 2;
+    static final byte POSITION = 2;
 
     private static final long HASHES = 1L << Keyspace.CURSOR_BITS;
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Names#PREFIX_BYTES} leading bytes. A tie is read as a whole and sorted. Not thread-safe.
  */
 final class ScoreIndex implements ScoreCursor.Source {
-    private static final int NAME_OFFSET = 1 + Long.BYTES;
+    private static final int NAME_OFFSET = Long.BYTES;
     private static final int TIE_BYTES = NAME_OFFSET + Names.PREFIX_BYTES;
 
     /** The heap bytes of a member of a tie, apart from its content. */
@@ -46,7 +46,7 @@ final class ScoreIndex implements ScoreCursor.Source {
         this.members = new MemberElements(item);
         this.reversed = reversed;
         Range range = Range.of(edge(min, false), edge(max, true));
-        this.scan = item.elements().scan(reversed ? range.reversed() : range);
+        this.scan = item.scores().scan(reversed ? range.reversed() : range);
     }
 
     static byte[] key(double score, byte[] name) {
@@ -113,7 +113,7 @@ final class ScoreIndex implements ScoreCursor.Source {
     }
 
     private Scored decode(byte[] key) {
-        long sortable = ByteBuffer.wrap(key).getLong(1);
+        long sortable = ByteBuffer.wrap(key).getLong();
         return new Scored(
                 members.member(nameOf(key)),
                 Double.longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable));
@@ -138,11 +138,7 @@ final class ScoreIndex implements ScoreCursor.Source {
     }
 
     private static byte[] key(long sortable, byte[] name) {
-        return ByteBuffer.allocate(NAME_OFFSET + name.length)
-                .put(MemberElements.INDEX)
-                .putLong(sortable)
-                .put(name)
-                .array();
+        return ByteBuffer.allocate(NAME_OFFSET + name.length).putLong(sortable).put(name).array();
     }
 
     /** Returns bits whose unsigned order is that of the scores. Adding 0 turns -0 into 0. */

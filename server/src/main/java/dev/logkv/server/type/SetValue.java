@@ -109,6 +109,6 @@ public final class SetValue extends MemberTable {
     }
 
     private static byte[] positionKey(long position) {
-        return Bytes.ofLong((long) MemberElements.INDEX << 56 | position);
+        return Bytes.ofLong((long) MemberElements.POSITION << 56 | position);
     }
 }

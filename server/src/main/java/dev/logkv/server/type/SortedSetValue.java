@@ -51,7 +51,7 @@ public final class SortedSetValue extends MemberTable {
             add(member, newScore);
         } else {
             byte[] name = Names.stored(member);
-            item.elements().delete(ScoreIndex.key(oldScore, name));
+            item.scores().delete(ScoreIndex.key(oldScore, name));
             link(name, encode(newScore));
         }
     }
@@ -129,7 +129,7 @@ public final class SortedSetValue extends MemberTable {
                         });
         if (count == keys.size()) {
             for (byte[] key : keys) {
-                item.elements().delete(key);
+                item.scores().delete(key);
                 removeUnlinked(ScoreIndex.nameOf(key));
             }
             return count;
@@ -165,14 +165,14 @@ public final class SortedSetValue extends MemberTable {
     @Override
     void link(byte[] name, byte[] value) {
         members().put(name, value);
-        item.elements().put(ScoreIndex.key(decode(value), name), Bytes.EMPTY);
+        item.scores().put(ScoreIndex.key(decode(value), name), Bytes.EMPTY);
     }
 
     @Override
     boolean unlink(byte[] name) {
         byte[] value = members().get(name);
         if (value != null) {
-            item.elements().delete(ScoreIndex.key(decode(value), name));
+            item.scores().delete(ScoreIndex.key(decode(value), name));
         }
         return value != null;
     }
@@ -225,14 +225,14 @@ public final class SortedSetValue extends MemberTable {
                     byte[] key = indexKey(entry);
                     removeUnlinked(ScoreIndex.nameOf(key));
                     if (ScoreIndex.mayTie(key)) {
-                        item.elements().delete(key);
+                        item.scores().delete(key);
                     } else {
                         range[0] = range[0] == null ? key : range[0];
                         range[1] = key;
                     }
                 });
         if (range[0] != null) {
-            item.elements().deleteRange(Range.of(range[0], ScoreIndex.successor(range[1])));
+            item.scores().deleteRange(Range.of(range[0], ScoreIndex.successor(range[1])));
         }
     }
 

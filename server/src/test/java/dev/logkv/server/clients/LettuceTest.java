@@ -9,6 +9,7 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScanArgs;
@@ -84,8 +85,10 @@ class LettuceTest {
 
     @Test
     void connect_password_isCheckedAndTheSessionIsSetUp() {
+        // Lettuce loses the cause of a handshake that fails before it has attached its listener.
         assertThatThrownBy(() -> lettuce.connect(uri("wrong")))
-                .hasStackTraceContaining("WRONGPASS");
+                .isInstanceOf(RedisConnectionException.class);
+        assertThatThrownBy(() -> redis.auth("wrong")).hasMessageStartingWith("WRONGPASS");
         assertThat(redis.clientInfo())
                 .contains("name=test", "db=3")
                 .contains(protocol == ProtocolVersion.RESP2 ? "resp=2" : "resp=3");

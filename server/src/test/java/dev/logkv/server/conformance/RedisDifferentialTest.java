@@ -80,7 +80,7 @@ class RedisDifferentialTest {
                     .contains("get", "object|encoding")
                     .isSubsetOf(succeeded);
             deleteEachKey(client);
-            assertThat(List.of("redis.keys", "redis.elements", "redis.expiry"))
+            assertThat(List.of("redis.keys", "redis.elements", "redis.scores", "redis.expiry"))
                     .as("buckets after the deletion of each key")
                     .allMatch(name -> store.bucket(name).first() == null);
         }

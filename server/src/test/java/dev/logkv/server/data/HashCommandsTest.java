@@ -101,11 +101,11 @@ class HashCommandsTest {
     void hset_pastTheInlineLimit_movesToElementsAndKeepsTheDeadline() {
         Transcript.fill(server, "HSET k", 128, i -> i + " v");
         server.expect("EXPIRE k 100", ":1");
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
 
         server.expect("HSET k more v", ":1");
 
-        assertThat(server.entries("redis.elements")).isEqualTo(129);
+        assertThat(server.elements()).isEqualTo(129);
         Transcript.expect(
                 server,
                 """
@@ -116,7 +116,7 @@ class HashCommandsTest {
                 HGET other 127 => v
                 DEL other => :1
                 """);
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test

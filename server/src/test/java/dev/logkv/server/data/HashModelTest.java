@@ -30,7 +30,7 @@ class HashModelTest {
         run.run(this::addCommand);
 
         run.drain("HDEL", "h", model.keySet());
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     private void addCommand() {

@@ -67,7 +67,7 @@ class KeyCommandsTest {
         client.runUntil("DBSIZE", ":1"::equals);
         assertThat(server.entries("redis.keys")).isEqualTo(1);
         assertThat(server.entries("redis.expiry")).isEqualTo(1);
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test
@@ -94,7 +94,7 @@ class KeyCommandsTest {
         server.expect("COPY b c", ":1");
         server.expect("MOVE b 2", ":1");
         server.expect("KEYS *", "[c]");
-        assertThat(server.entries("redis.elements")).isEqualTo(80);
+        assertThat(server.elements()).isEqualTo(80);
 
         server.expect("FLUSHDB", "+OK");
         server.expect("SWAPDB 0 2", "+OK");
@@ -103,7 +103,7 @@ class KeyCommandsTest {
         server.expect("GET b", LARGE);
         server.expect("TTL b", ":100");
         server.expect("DBSIZE", ":1");
-        assertThat(server.entries("redis.elements")).isEqualTo(40);
+        assertThat(server.elements()).isEqualTo(40);
         assertThat(server.entries("redis.expiry")).isEqualTo(1);
     }
 

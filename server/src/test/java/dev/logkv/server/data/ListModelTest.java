@@ -48,7 +48,7 @@ class ListModelTest {
             expect(lists.get(key), "LPOP", key, lists.get(key).size());
         }
         runBatch(false);
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     private void addCommand(int key) {

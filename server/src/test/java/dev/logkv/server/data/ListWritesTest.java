@@ -72,7 +72,7 @@ class ListWritesTest {
                 .hasSizeLessThan(150)
                 .hasAtLeastOneElementOfType(Change.DeleteRange.class);
         server.expect("LRANGE l 0 -1", push.equals("LPUSH") ? "[49999, 49998]" : "[50000, 50001]");
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test
@@ -88,7 +88,7 @@ class ListWritesTest {
         changes.addAll(writes("LPUSH l e", ":2"));
         assertThat(bytes(changes)).isLessThan(500);
         server.expect("RPOP l", large);
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test
@@ -98,7 +98,7 @@ class ListWritesTest {
         server.expect("LTRIM l 1 0", "+OK");
         server.expect("LINDEX copy 5000", "5000");
         server.expect("DEL copy", ":1");
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     private void fill(String push, int size) {

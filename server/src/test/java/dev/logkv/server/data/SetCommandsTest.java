@@ -51,7 +51,7 @@ class SetCommandsTest {
                 SDIFFSTORE k k a => :0
                 EXISTS k => :0
                 """);
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test

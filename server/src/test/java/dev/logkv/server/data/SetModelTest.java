@@ -31,7 +31,7 @@ class SetModelTest {
         for (int key = 0; key < sets.size(); key++) {
             run.drain("SREM", key, sets.get(key));
         }
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     private void addCommand(int key, int universe) {

@@ -82,7 +82,7 @@ class SortCommandTest {
         server.expect("SORT k STORE k", ":1000");
         server.expect("TTL k", ":-1");
         assertThat(server.client().list("LPOP", "k", 999)).isEqualTo(sorted.subList(0, 999));
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test

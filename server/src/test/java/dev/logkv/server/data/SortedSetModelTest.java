@@ -50,7 +50,7 @@ class SortedSetModelTest {
         for (int key = 0; key < sets.size(); key++) {
             run.drain("ZREM", key, sets.get(key).keySet());
         }
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     private void addCommand(int key) {

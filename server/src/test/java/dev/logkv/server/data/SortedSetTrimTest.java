@@ -18,7 +18,7 @@ class SortedSetTrimTest {
         server.expect("ZREMRANGEBYRANK k 0 99", ":100");
         server.expect("ZCARD k", ":30");
         server.expect("ZRANGE k 0 0", "[" + member(100, 20_000) + "]");
-        assertThat(server.entries("redis.elements")).isEqualTo(30 * 3);
+        assertThat(server.elements()).isEqualTo(30 * 3);
     }
 
     @Test
@@ -26,7 +26,7 @@ class SortedSetTrimTest {
         add(0, 1_000, 600);
         server.expect("ZREMRANGEBYRANK k 5 994", ":990");
         server.expect("ZRANGE k 4 5", "[" + member(4, 600) + ", " + member(995, 600) + "]");
-        assertThat(server.entries("redis.elements")).isEqualTo(10 * 3);
+        assertThat(server.elements()).isEqualTo(10 * 3);
     }
 
     private void add(int from, int to, int paddingBytes) {

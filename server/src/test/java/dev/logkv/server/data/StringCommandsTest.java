@@ -57,7 +57,7 @@ class StringCommandsTest {
         server.expect("GETBIT users 4294967295", ":1");
         server.expect(
                 "APPEND users x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-        assertThat(server.entries("redis.elements")).isEqualTo(2);
+        assertThat(server.elements()).isEqualTo(2);
     }
 
     @Test
@@ -105,7 +105,7 @@ class StringCommandsTest {
                     .isEqualTo(":" + part.chars().map(Integer::bitCount).sum());
         }
         server.expect("DEL k", ":1");
-        assertThat(server.entries("redis.elements")).isZero();
+        assertThat(server.elements()).isZero();
     }
 
     @Test

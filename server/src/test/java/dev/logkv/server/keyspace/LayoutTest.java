@@ -91,6 +91,7 @@ class LayoutTest {
             assertThat(client.run("GET pages")).isEqualTo(PAGES);
             assertThat(client.run("DEL pages new-pages sparse hash set zset list")).isEqualTo(":7");
             assertThat(server.store().bucket(Layout.ELEMENTS).first()).isNull();
+            assertThat(server.store().bucket(Layout.SCORES).first()).isNull();
         }
     }
 

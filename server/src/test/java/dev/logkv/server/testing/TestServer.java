@@ -109,7 +109,12 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
         return store;
     }
 
-    /** Counts the entries of a bucket, for example to show that no elements have leaked. */
+    /** Counts the elements of all large values, to show that none have leaked. */
+    public long elements() {
+        return entries("redis.elements") + entries("redis.scores");
+    }
+
+    /** Counts the entries of a bucket. */
     public long entries(String bucket) {
         long count = 0;
         try (Cursor cursor = store.bucket(bucket).scan(Range.all())) {
