@@ -63,20 +63,13 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
      * @param page passes each element of the array to its argument, and returns the next cursor
      */
     public static void replyPage(ReplyBuffer reply, ToLongFunction<Consumer<byte[]>> page) {
-        int start = reply.position();
-        long[] count = {0};
-        long next =
-                page.applyAsLong(
-                        element -> {
-                            reply.bulk(element);
-                            count[0]++;
-                        });
-        reply.insert(
-                start,
-                () -> {
+        long[] next = {0};
+        reply.countedBulks(
+                elements -> next[0] = page.applyAsLong(elements),
+                count -> {
                     reply.array(2);
-                    reply.bulk(Long.toString(next));
-                    reply.array(count[0]);
+                    reply.bulk(Long.toString(next[0]));
+                    reply.array(count);
                 });
     }
 

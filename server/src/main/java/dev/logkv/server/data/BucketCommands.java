@@ -6,7 +6,6 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
-import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -94,11 +93,8 @@ public final class BucketCommands {
 
     private static void write(
             Call call, BucketView bucket, byte @Nullable [] value, long deadline) {
-        if (deadline == Item.NO_DEADLINE) {
-            bucket.write(key(call, 2), value, Write.NO_DEADLINE);
-        } else {
-            bucket.write(key(call, 2), deadline > call.now() ? value : null, deadline);
-        }
+        boolean live = deadline == Write.NO_DEADLINE || deadline > call.now();
+        bucket.write(key(call, 2), live ? value : null, deadline);
     }
 
     private static void deleteRange(Call call) {

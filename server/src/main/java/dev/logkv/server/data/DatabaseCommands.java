@@ -8,8 +8,8 @@ import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
-import dev.logkv.server.resp.ReplyBuffer;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The commands on a whole database. */
 public final class DatabaseCommands {
@@ -61,20 +61,18 @@ public final class DatabaseCommands {
     }
 
     private static void keys(Call call) {
-        ReplyBuffer reply = call.reply();
-        int start = reply.position();
-        long[] count = {0};
-        call.database()
-                .scan(
-                        0,
-                        Long.MAX_VALUE,
-                        item -> {
-                            if (Glob.matches(call.argument(1), item.name())) {
-                                reply.bulk(item.name());
-                                count[0]++;
-                            }
-                        });
-        reply.insert(start, () -> reply.array(count[0]));
+        Consumer<Consumer<byte[]>> matches =
+                names ->
+                        call.database()
+                                .scan(
+                                        0,
+                                        Long.MAX_VALUE,
+                                        item -> {
+                                            if (Glob.matches(call.argument(1), item.name())) {
+                                                names.accept(item.name());
+                                            }
+                                        });
+        call.reply().countedBulks(matches, call.reply()::array);
     }
 
     private static void flush(Call call, int first, int count) {

@@ -6,7 +6,6 @@ import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
-import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.type.MemberTable;
 import dev.logkv.server.type.SetValue;
 import java.util.ArrayList;
@@ -154,17 +153,9 @@ public final class SetCommands {
     }
 
     private static void reply(Call call, Operation operation) {
-        ReplyBuffer reply = call.reply();
-        int start = reply.position();
-        long[] count = {0};
-        operation.apply(
-                call,
-                inputs(call, 1, call.count()),
-                member -> {
-                    reply.bulk(member);
-                    count[0]++;
-                });
-        reply.insert(start, () -> reply.set(count[0]));
+        List<MemberTable> inputs = inputs(call, 1, call.count());
+        call.reply()
+                .countedBulks(members -> operation.apply(call, inputs, members), call.reply()::set);
     }
 
     private static void store(Call call, Operation operation) {

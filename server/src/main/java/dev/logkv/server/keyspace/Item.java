@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * small value is inline in the body. A large one has elements, and the body may describe them.
  */
 public final class Item {
-    public static final long NO_DEADLINE = -1;
+    public static final long NO_DEADLINE = Write.NO_DEADLINE;
 
     // The first byte of an entry. On disk: never renumber.
     private static final int TYPE_MASK = 0x0f;

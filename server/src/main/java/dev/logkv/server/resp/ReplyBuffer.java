@@ -2,6 +2,8 @@ package dev.logkv.server.resp;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -158,6 +160,23 @@ public final class ReplyBuffer {
         byte[] inserted = Arrays.copyOfRange(bytes, end, length);
         System.arraycopy(bytes, position, bytes, position + inserted.length, end - position);
         System.arraycopy(inserted, 0, bytes, position, inserted.length);
+    }
+
+    /**
+     * Writes bulk strings whose number is not known in advance.
+     *
+     * @param source passes each string to its argument
+     * @param header then gets their number, and writes what precedes them
+     */
+    public void countedBulks(Consumer<Consumer<byte[]>> source, LongConsumer header) {
+        int start = length;
+        long[] count = {0};
+        source.accept(
+                value -> {
+                    bulk(value);
+                    count[0]++;
+                });
+        insert(start, () -> header.accept(count[0]));
     }
 
     public int position() {
