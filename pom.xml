@@ -41,6 +41,7 @@
         <module>engine-tests</module>
         <module>lz4</module>
         <module>server</module>
+        <module>cluster</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>
         <module>integrations/jcache</module>
@@ -68,6 +69,7 @@
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.13.0</lz4.version>
         <netty.version>4.2.21.Final</netty.version>
+        <ratis.version>3.3.0</ratis.version>
         <micrometer.version>1.18.0</micrometer.version>
         <!-- The version that micrometer-registry-prometheus uses. -->
         <prometheus.version>1.10.0</prometheus.version>
@@ -133,6 +135,11 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-server</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-cluster</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -14,4 +14,7 @@ module dev.logkv.server {
     requires static org.jspecify;
 
     exports dev.logkv.server;
+    exports dev.logkv.server.spi;
+
+    uses dev.logkv.server.spi.ClusterProvider;
 }

@@ -1,7 +1,6 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
-import dev.logkv.LogKVException;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.http.HttpPort;
@@ -9,10 +8,9 @@ import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.SocketTransport;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.storage.Committer;
+import dev.logkv.server.spi.Committer;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -3,8 +3,8 @@ package dev.logkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
-import dev.logkv.server.storage.Committer;
-import dev.logkv.server.storage.Effects;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
 import dev.logkv.server.testing.RespClient;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

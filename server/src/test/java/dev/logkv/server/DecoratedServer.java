@@ -1,8 +1,8 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
-import dev.logkv.server.storage.Committer;
-import dev.logkv.server.storage.Effects;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
 import java.util.concurrent.CompletableFuture;
 
 /** Starts servers whose commits a test intercepts. */

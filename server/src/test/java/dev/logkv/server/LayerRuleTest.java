@@ -20,6 +20,7 @@ class LayerRuleTest {
     /** A package may use only those before it. */
     private static final List<String> LAYERS =
             List.of(
+                    "spi",
                     "resp",
                     "storage",
                     "keyspace",

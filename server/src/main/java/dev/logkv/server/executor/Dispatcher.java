@@ -9,7 +9,7 @@ import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
-import dev.logkv.server.storage.Committer;
+import dev.logkv.server.spi.Committer;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.executor.Statistics.Counter;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.RequestParser;
-import dev.logkv.server.storage.Committer;
+import dev.logkv.server.spi.Committer;
 import dev.logkv.server.storage.Overlay;
 import java.time.InstantSource;
 import java.util.SplittableRandom;

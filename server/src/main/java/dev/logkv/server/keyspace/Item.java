@@ -1,7 +1,7 @@
 package dev.logkv.server.keyspace;
 
+import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Bytes;
-import dev.logkv.server.storage.Write;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

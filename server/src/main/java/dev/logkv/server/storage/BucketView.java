@@ -2,6 +2,8 @@ package dev.logkv.server.storage;
 
 import dev.logkv.Bucket;
 import dev.logkv.Range;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

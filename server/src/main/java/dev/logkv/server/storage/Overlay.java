@@ -2,6 +2,7 @@ package dev.logkv.server.storage;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Effects;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;

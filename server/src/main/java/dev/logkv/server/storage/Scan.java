@@ -1,6 +1,7 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.Range;
+import dev.logkv.server.spi.Write;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -8,6 +8,8 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.build.Effort;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Write;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;

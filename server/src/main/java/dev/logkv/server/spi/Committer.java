@@ -1,4 +1,4 @@
-package dev.logkv.server.storage;
+package dev.logkv.server.spi;
 
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

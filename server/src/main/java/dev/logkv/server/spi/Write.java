@@ -1,4 +1,4 @@
-package dev.logkv.server.storage;
+package dev.logkv.server.spi;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,8 @@ public record Write(byte[] key, byte @Nullable [] value, long deadline, long ser
     /** The estimated heap overhead of a write, which also covers its framing in a batch. */
     public static final int OVERHEAD_BYTES = 128;
 
-    long bytes() {
+    /** Returns what this write counts towards {@link Effects#bytes}. */
+    public long bytes() {
         return (long) OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
     }
 }

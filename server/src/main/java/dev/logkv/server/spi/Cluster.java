@@ -1,0 +1,81 @@
+package dev.logkv.server.spi;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's part of a cluster. Thread-safe. Only {@link #handOver} and {@link #close} block. A
+ * returned future completes on any thread, within a bounded time; it fails with an {@link
+ * IllegalStateException} whose message is meant for the operator.
+ */
+public interface Cluster extends AutoCloseable {
+    /** Starts the replicas. It is called once. */
+    void start(Observer observer);
+
+    /** Returns what this node currently knows, which may be stale. This is a field read. */
+    Topology topology();
+
+    /** Sends a message to the observers of all other nodes, at most once and in order. */
+    void publish(Publication publication);
+
+    /** Replicates an entry of {@link Topology#settings}. */
+    CompletableFuture<@Nullable Void> configure(String name, String value);
+
+    /**
+     * Reassigns a member's replicas. They then move in the background, after which the member
+     * leaves the topology.
+     */
+    CompletableFuture<@Nullable Void> remove(String memberId);
+
+    /**
+     * Reassigns one replica or leader, which then moves in the background. Call it again when all
+     * shards are {@linkplain Topology.Shard#isSettled settled}.
+     *
+     * @return describes the move; empty if the cluster is balanced
+     */
+    CompletableFuture<Optional<String>> rebalance();
+
+    /** Reads all data of this node's replicas, and returns their digests. The time is unbounded. */
+    CompletableFuture<List<Digest>> digests();
+
+    /** Passes the leadership of all shards to other nodes if possible, and does not lead again. */
+    void handOver();
+
+    /** Stops the replicas and closes their stores, without detaching them. */
+    @Override
+    void close();
+
+    /** The server's side. Calls come from any thread and must not block. */
+    interface Observer {
+        /** Learns of a replica. A shard has at most one attached at a time. */
+        void attach(Replica replica);
+
+        /** Gives up a replica. The result completes when its store is no longer read. */
+        CompletableFuture<@Nullable Void> detach(Replica replica);
+
+        /** Learns that a leader, the members or a setting may have changed. */
+        void topologyChanged();
+
+        /** Receives a message that another node has published. */
+        void received(Publication publication);
+
+        /** Learns that the node was removed from the cluster. The server must stop. */
+        void removed();
+
+        /** Learns that the node cannot continue. The server must stop. */
+        void failed(RuntimeException cause);
+    }
+
+    /** A pub/sub message. The arrays must not change. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Publication(byte[] channel, byte[] payload, boolean isSharded) {}
+
+    /**
+     * A hash of a replica's data. Replicas with the same index have the same hash.
+     *
+     * @param index the log index of the last change
+     */
+    record Digest(int shard, long index, String hash) {}
+}

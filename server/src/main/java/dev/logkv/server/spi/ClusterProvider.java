@@ -1,0 +1,18 @@
+package dev.logkv.server.spi;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The service that the cluster module provides. */
+public interface ClusterProvider {
+    /** Returns the address of the member that a directory belongs to, if it belongs to one. */
+    Optional<NodeAddress> recordedAddress(Path directory);
+
+    /**
+     * Opens a node's directory, binds its Raft port, and founds or joins a cluster if asked to.
+     *
+     * @throws IllegalStateException if the directory or the cluster does not allow that
+     * @throws UncheckedIOException if a file, the port or the member to join is not accessible
+     */
+    Cluster open(NodeSettings settings);
+}

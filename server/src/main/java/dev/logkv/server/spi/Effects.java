@@ -1,0 +1,40 @@
+package dev.logkv.server.spi;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.Range;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The changes of one round, to be applied atomically. They depend on neither a clock nor the
+ * store's bucket ids.
+ *
+ * @param buckets the changed buckets; empty if the round only read
+ * @param bytes an upper bound of the encoded size
+ * @param grows whether a command that can add data contributed. If not, the changes may use the
+ *     disk space that is reserved for deletions
+ */
+public record Effects(List<Changes> buckets, long bytes, boolean grows) {
+
+    /** The changes to one bucket. The ranges are deleted first; each key has at most one write. */
+    public record Changes(String bucket, List<Range> deletedRanges, Collection<Write> writes) {
+        /** Adds the changes to a batch, for the store's bucket of that name. */
+        public void addTo(Batch batch, Bucket target) {
+            for (Range range : deletedRanges) {
+                batch.deleteRange(target, range);
+            }
+            for (Write write : writes) {
+                byte[] value = write.value();
+                if (value == null) {
+                    batch.delete(target, write.key());
+                } else if (write.deadline() == Write.NO_DEADLINE) {
+                    batch.put(target, write.key(), value);
+                } else {
+                    batch.put(target, write.key(), value, Instant.ofEpochMilli(write.deadline()));
+                }
+            }
+        }
+    }
+}

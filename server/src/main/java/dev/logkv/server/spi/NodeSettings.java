@@ -1,0 +1,65 @@
+package dev.logkv.server.spi;
+
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node of a cluster starts with.
+ *
+ * @param bind the address on which the Raft port listens
+ * @param credentials for mutual TLS between nodes; null only if the bind address is loopback
+ * @param storeOptions returns new options for each shard's store
+ * @param memoryBytes the budget for the memtables of all shards together
+ * @param preparer makes a store ready to be served as a shard, before a cluster is founded with it;
+ *     throws {@link IllegalStateException} if it cannot be
+ */
+public record NodeSettings(
+        Path directory,
+        Start start,
+        InetAddress bind,
+        NodeAddress address,
+        @Nullable Credentials credentials,
+        Supplier<Options.Builder> storeOptions,
+        long memoryBytes,
+        InstantSource clock,
+        Consumer<LogKV> preparer) {
+
+    /** How the node becomes a member. */
+    public sealed interface Start {}
+
+    /** The directory already belongs to a member. */
+    public record Restart() implements Start {}
+
+    /**
+     * Founds a cluster, from the stores in the directory if it has any.
+     *
+     * @param shards 0 for as many as the directory has, and at least one
+     */
+    public record Found(int shards) implements Start {}
+
+    /**
+     * Joins a cluster, unless the directory already belongs to a member.
+     *
+     * @param member returns a member's {@linkplain NodeAddress#forNodes Raft address}; it is called
+     *     again after a failure
+     */
+    public record Join(Supplier<String> member) implements Start {}
+
+    /** A node's key and certificate chain, and the issuers of the other nodes' certificates. */
+    public record Credentials(
+            PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
+        @Override
+        public String toString() {
+            return "Credentials[" + chain.getFirst().getSubjectX500Principal() + "]";
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.logkv.server.spi;
+
+import dev.logkv.LogKV;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's copy of one shard. Its {@link #commit} succeeds only if a majority has fsynced the
+ * effects, and the round saw all earlier commits. That also holds for a round without changes,
+ * which is how reads are linearizable. It fails with {@link NotCommittedException}.
+ */
+public interface Replica extends Committer {
+    /** The reserved bucket with the cluster's own records. */
+    String STATE_BUCKET = "cluster.state";
+
+    int shard();
+
+    /** Returns the store, which only commits may change. Any thread may call this. */
+    LogKV store();
+
+    /**
+     * Starts a round, before it reads any data. The round may be abandoned without a commit.
+     *
+     * @param millis the node's clock, in epoch milliseconds
+     * @return null if this replica does not lead the shard now
+     */
+    @Nullable Lead beginRound(long millis);
+
+    /** Returns the time of the last applied round, for reads that may be stale. */
+    long appliedMillis();
+
+    /**
+     * The leadership under which a round runs.
+     *
+     * @param epoch changes whenever the data may have changed other than by commits that this
+     *     object has reported as successful
+     * @param millis the time of the round, which is not before that of any earlier one, unless the
+     *     clocks of most nodes were set back
+     */
+    record Lead(long epoch, long millis) {}
+}
