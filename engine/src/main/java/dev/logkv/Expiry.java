@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A time to live counts from the update, so an instance can be kept in a constant. Expiry times
- * are wall-clock times, rounded up to milliseconds. An update that writes nothing leaves the expiry
- * unchanged.
+ * follow the {@linkplain Options.Builder#expiryClock expiry clock}, and are rounded up to
+ * milliseconds. An update that writes nothing leaves the expiry unchanged.
  */
 public final class Expiry {
 

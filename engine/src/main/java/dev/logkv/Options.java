@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
  * @param stallTimeout see {@link Builder#stallTimeout}
  * @param eventListener see {@link Builder#eventListener}
  * @param resources see {@link Builder#resources}
+ * @param expiryClock see {@link Builder#expiryClock}
  */
 public record Options(
         Durability durability,
@@ -32,7 +34,8 @@ public record Options(
         long freeSpaceFloor,
         Duration stallTimeout,
         Consumer<? super Event> eventListener,
-        Resources resources) {
+        Resources resources,
+        InstantSource expiryClock) {
 
     /** The largest {@code syncInterval}. */
     public static final Duration SYNC_INTERVAL_MAX = Duration.ofDays(1);
@@ -77,6 +80,7 @@ public record Options(
         Objects.requireNonNull(compression, "compression");
         Objects.requireNonNull(eventListener, "eventListener");
         Objects.requireNonNull(resources, "resources");
+        Objects.requireNonNull(expiryClock, "expiryClock");
         if (syncInterval.isNegative() || syncInterval.compareTo(SYNC_INTERVAL_MAX) > 0) {
             throw new IllegalArgumentException(
                     "syncInterval is %s; must be between 0 (no background sync) and %s"
@@ -139,7 +143,35 @@ public record Options(
         }
     }
 
-    /** Creates options that use {@link Resources#shared}. */
+    /** Creates options with which entries expire by the system clock. */
+    public Options(
+            Durability durability,
+            Duration syncInterval,
+            long segmentBytes,
+            long memoryBudget,
+            long tableBytes,
+            int valueSeparationBytes,
+            Compression compression,
+            long freeSpaceFloor,
+            Duration stallTimeout,
+            Consumer<? super Event> eventListener,
+            Resources resources) {
+        this(
+                durability,
+                syncInterval,
+                segmentBytes,
+                memoryBudget,
+                tableBytes,
+                valueSeparationBytes,
+                compression,
+                freeSpaceFloor,
+                stallTimeout,
+                eventListener,
+                resources,
+                InstantSource.system());
+    }
+
+    /** Creates options that use {@link Resources#shared} and the system clock. */
     public Options(
             Durability durability,
             Duration syncInterval,
@@ -217,6 +249,8 @@ public record Options(
                 + eventListener
                 + ", resources="
                 + resources
+                + ", expiryClock="
+                + expiryClock
                 + "]";
     }
 
@@ -239,6 +273,7 @@ public record Options(
         private Duration stallTimeout = Duration.ofMinutes(1);
         private Consumer<? super Event> eventListener = event -> {};
         private Resources resources = Resources.shared();
+        private InstantSource expiryClock = InstantSource.system();
 
         private Builder() {}
 
@@ -399,6 +434,25 @@ public record Options(
         }
 
         /**
+         * Sets the clock by which entries expire. The default is {@link InstantSource#system}. It
+         * decides what reads and transactions see, when a time to live starts, and what flushes and
+         * compactions drop. The timestamps of the log, which feeds and backups use, stay on the
+         * system clock.
+         *
+         * <p>Use it in tests, or on a replica that must expire entries by a replicated time. The
+         * clock may stop, or jump in either direction. If it goes back, expired entries reappear,
+         * except those that a flush or compaction has dropped. An idle store with expiring entries
+         * polls the clock once per second.
+         *
+         * <p>The clock is called from any thread, also during the open and under the store's locks.
+         * It must be fast and thread-safe, and must not throw or use the store.
+         */
+        public Builder expiryClock(InstantSource expiryClock) {
+            this.expiryClock = expiryClock;
+            return this;
+        }
+
+        /**
          * Validates and returns the options.
          *
          * @throws IllegalArgumentException if a value is out of range
@@ -415,7 +469,8 @@ public record Options(
                     freeSpaceFloor,
                     stallTimeout,
                     eventListener,
-                    resources);
+                    resources,
+                    expiryClock);
         }
     }
 }

@@ -63,7 +63,7 @@ final class BatchBuilder implements Batch {
     }
 
     static BatchBuilder of(StoreParts parts) {
-        return new BatchBuilder(parts.writePath(), parts.environment().clock(), null);
+        return new BatchBuilder(parts.writePath(), parts.expiryClock(), null);
     }
 
     @Override

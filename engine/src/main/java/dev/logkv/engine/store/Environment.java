@@ -1,5 +1,6 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Options;
 import dev.logkv.Resources;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
@@ -15,7 +16,7 @@ import java.util.random.RandomGenerator;
  *
  * @param fileSystem the file system
  * @param scheduler runs the background work
- * @param clock wall-clock time, for append times and expiry
+ * @param clock the system clock, for append times and by default for expiry
  * @param random the source of store ids and hash seeds
  * @param memory the allocator for memtables
  */
@@ -40,6 +41,11 @@ public record Environment(
                 InstantSource.system(),
                 () -> Entropy.SOURCE.nextLong(),
                 shared.memory());
+    }
+
+    /** Returns the clock by which entries expire. {@link #clock} stands for the system clock. */
+    InstantSource expiryClock(Options options) {
+        return options.expiryClock().equals(InstantSource.system()) ? clock : options.expiryClock();
     }
 
     /** A lazy holder: creating a {@code SecureRandom} takes longer than opening a small store. */

@@ -23,7 +23,7 @@ record ReadPoint(
     }
 
     static ReadPoint ofTransaction(StoreParts parts) {
-        return of(parts, snapshots -> snapshots.take(parts.environment().clock()));
+        return of(parts, snapshots -> snapshots.take(parts.expiryClock()));
     }
 
     private static ReadPoint of(StoreParts parts, Function<Snapshots, Snapshots.Held> taking) {

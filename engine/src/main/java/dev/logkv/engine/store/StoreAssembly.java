@@ -252,6 +252,7 @@ final class StoreAssembly {
                         health,
                         scheduler,
                         environment.clock(),
+                        environment.expiryClock(options),
                         measures);
         FlushTask flush = new FlushTask(context, writePath, active, finished, toFlush, toMerge);
         CompactionTask compaction =
@@ -287,7 +288,7 @@ final class StoreAssembly {
                                 reads,
                                 health,
                                 leaks,
-                                environment.clock(),
+                                environment.expiryClock(options),
                                 measures,
                                 manifest.hashSeed()),
                         new ConflictChecker(state, health, manifest.hashSeed()),

@@ -70,7 +70,7 @@ class StoreBucket implements Bucket {
         this.starvationGuard = parts.starvationGuard();
         this.events = parts.events();
         this.loads = parts.loads();
-        this.clock = parts.environment().clock();
+        this.clock = parts.expiryClock();
         this.durability = parts.options().durability();
         this.name = name;
         this.id = id;

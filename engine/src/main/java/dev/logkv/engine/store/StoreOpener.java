@@ -99,7 +99,8 @@ public final class StoreOpener {
                 options.freeSpaceFloor(deviceBytes),
                 options.stallTimeout(),
                 options.eventListener(),
-                options.resources());
+                options.resources(),
+                options.expiryClock());
     }
 
     /** Opens the store in a directory of any file system. */

@@ -28,6 +28,7 @@ import dev.logkv.engine.write.SpaceWait;
 import dev.logkv.engine.write.StarvationGuard;
 import dev.logkv.engine.write.Throttle;
 import dev.logkv.engine.write.WritePath;
+import java.time.InstantSource;
 
 /** The components of an open store, as constructed by {@link StoreAssembly}. */
 record StoreParts(
@@ -60,4 +61,10 @@ record StoreParts(
         Checkpointer checkpointer,
         Loads loads,
         Supervisor supervisor,
-        Measures measures) {}
+        Measures measures) {
+
+    /** Returns the clock by which entries expire. */
+    InstantSource expiryClock() {
+        return environment.expiryClock(options);
+    }
+}

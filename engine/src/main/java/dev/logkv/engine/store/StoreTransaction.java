@@ -86,7 +86,7 @@ final class StoreTransaction implements Transaction {
      */
     StoreTransaction(StoreParts parts, boolean isCallers) {
         this.parts = parts;
-        this.clock = parts.environment().clock();
+        this.clock = parts.expiryClock();
         ReadPoint began = ReadPoint.ofTransaction(parts);
         this.beginning = began;
         this.batch = new BatchBuilder(parts.writePath(), clock, writes);

@@ -37,6 +37,7 @@ public record CompactionContext(
         Health health,
         Scheduler scheduler,
         InstantSource clock,
+        InstantSource expiryClock,
         Measures measures) {
 
     /** Delay before a retry when the disk is full. */

@@ -192,7 +192,7 @@ public final class CompactionTask implements Task {
         boolean tidy = isCalm() || idle;
         Version version = context.tables().version();
         long[] snapshots = context.snapshots().sequences();
-        long now = context.snapshots().expiryMillis(context.clock());
+        long now = context.snapshots().expiryMillis(context.expiryClock());
         if (backlog == null && asked > backlogRequest) {
             backlog = ManualCompaction.of(version);
             backlogRequest = asked;
@@ -288,7 +288,7 @@ public final class CompactionTask implements Task {
         if (nothing && tidy) {
             long next =
                     Math.min(
-                            untilNextExpiry(version, context.clock().millis()),
+                            untilNextExpiry(version, input.nowMillis()),
                             whenIdle.applyAsLong(context.scheduler().millis() - changedMillis));
             // Must follow atRest: from that call on, a range deletion wakes this task.
             if (deletions.isWorthAFlush(context.state(), version, context.tables())) {
@@ -345,8 +345,18 @@ public final class CompactionTask implements Task {
         return outcome != null;
     }
 
-    /** Returns the milliseconds until expiry next gives an idle store something to compact. */
-    private static long untilNextExpiry(Version version, long nowMillis) {
+    /**
+     * Returns the milliseconds until expiry may next give an idle store something to compact. Only
+     * the system clock is predictable; any other may stop or jump, and is polled.
+     *
+     * @param pickedMillis the time at which the picker found nothing to do
+     */
+    private long untilNextExpiry(Version version, long pickedMillis) {
+        if (!context.expiryClock().equals(context.clock())) {
+            boolean isPending = Picker.nextExpiryMillis(version, pickedMillis) != Picker.NEVER;
+            return isPending ? IDLE_MILLIS : Scheduler.UNTIL_WOKEN;
+        }
+        long nowMillis = context.clock().millis();
         long expiryMillis = Picker.nextExpiryMillis(version, nowMillis);
         return expiryMillis == Picker.NEVER
                 ? Scheduler.UNTIL_WOKEN

@@ -141,7 +141,7 @@ public final class FlushTask implements Task {
         if (source.isDense()) {
             writePath.forceSealed(segment); // must be durable before a table points to it
         }
-        long now = context.snapshots().expiryMillis(context.clock());
+        long now = context.snapshots().expiryMillis(context.expiryClock());
         Version version = context.tables().version();
         Retention retention =
                 new Retention(
@@ -153,7 +153,13 @@ public final class FlushTask implements Task {
                 context.diskBudget()
                         .tools()
                         .flusher()
-                        .flush(source, version, retention, LogAnchor.at(next), now, progress);
+                        .flush(
+                                source,
+                                version,
+                                retention,
+                                LogAnchor.at(next),
+                                context.clock().millis(),
+                                progress);
         if (outcome != null) {
             if (finished.isHeldNow()) {
                 writePath.forceSealed(
