@@ -8,7 +8,9 @@ import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.SocketTransport;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +48,9 @@ public final class LogKVServer implements AutoCloseable {
 
     private static final Set<String> STATEFUL = Set.of("SELECT", "MULTI", "WATCH");
 
-    private final LogKV store;
+    private static final System.Logger LOG = System.getLogger(LogKVServer.class.getName());
+
+    private final @Nullable LogKV store;
     private final boolean ownsStore;
     private final EventLoop loop;
     private final Executor executor;
@@ -54,34 +59,46 @@ public final class LogKVServer implements AutoCloseable {
     private volatile @Nullable HttpPort http;
     private volatile boolean closing;
 
+    /** Serves either a store or a cluster. */
     private LogKVServer(
-            LogKV store,
+            @Nullable LogKV store,
             boolean ownsStore,
             ServerOptions options,
-            UnaryOperator<Committer> decorator) {
+            Function<EventLoop, Executor> executorFactory) {
         this.store = store;
         this.ownsStore = ownsStore;
         loop = EventLoops.start("logkv-server");
-        if (!SERVED.add(store)) {
+        if (store != null && !SERVED.add(store)) {
             EventLoops.stop(loop);
             throw new IllegalStateException("the store already has a server; close that one first");
         }
         try {
-            Committer committer = decorator.apply(new StoreCommitter(store, options.durability()));
-            executor =
-                    new Executor(
-                            store,
-                            committer,
-                            loop,
-                            options.clock(),
-                            options.limits(),
-                            options.password());
+            executor = executorFactory.apply(loop);
             listener = SocketTransport.listen(loop, options.address(), options.tls(), executor);
             begin(options);
         } catch (RuntimeException | Error e) {
             release();
             throw e;
         }
+    }
+
+    private static LogKVServer standalone(
+            LogKV store,
+            boolean ownsStore,
+            ServerOptions options,
+            UnaryOperator<Committer> decorator) {
+        return new LogKVServer(
+                store,
+                ownsStore,
+                options,
+                loop ->
+                        new Executor(
+                                store,
+                                decorator.apply(new StoreCommitter(store, options.durability())),
+                                loop,
+                                options.clock(),
+                                options.limits(),
+                                options.password()));
     }
 
     /**
@@ -101,6 +118,7 @@ public final class LogKVServer implements AutoCloseable {
         if (port != null) {
             port.start(loop);
         }
+        var _ = executor.ended().whenComplete((_, failure) -> endNode(failure));
         loop.terminationFuture()
                 .addListener(
                         end -> {
@@ -112,6 +130,15 @@ public final class LogKVServer implements AutoCloseable {
                         });
     }
 
+    private void endNode(@Nullable Throwable failure) {
+        if (failure == null) {
+            LOG.log(System.Logger.Level.INFO, "this node was removed from the cluster, and stops");
+            ended.complete(true);
+        } else {
+            ended.completeExceptionally(failure);
+        }
+    }
+
     /**
      * Opens or creates the store in a directory and serves it. Closing the server closes the store.
      *
@@ -121,7 +148,7 @@ public final class LogKVServer implements AutoCloseable {
     public static LogKVServer start(Path directory, ServerOptions options) {
         LogKV store = LogKV.open(directory, options.storeOptions().build());
         try {
-            return new LogKVServer(store, true, options, UnaryOperator.identity());
+            return standalone(store, true, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {
             try (store) {
                 throw e;
@@ -144,7 +171,35 @@ public final class LogKVServer implements AutoCloseable {
     /** Serves a store with a decorator around its committer. */
     static LogKVServer start(
             LogKV store, ServerOptions options, UnaryOperator<Committer> decorator) {
-        return new LogKVServer(store, false, options, decorator);
+        return standalone(store, false, options, decorator);
+    }
+
+    /**
+     * Serves a node of a cluster. Closing the server closes the cluster, as does a failed start.
+     */
+    static LogKVServer start(Cluster cluster, ServerOptions options) {
+        try {
+            return new LogKVServer(
+                    null,
+                    false,
+                    options,
+                    loop ->
+                            new Executor(
+                                    cluster,
+                                    loop,
+                                    options.clock(),
+                                    options.limits(),
+                                    options.password()));
+        } catch (RuntimeException | Error e) {
+            try (cluster) {
+                throw e;
+            }
+        }
+    }
+
+    /** Implements {@link NodeSettings#preparer}. */
+    static void prepareShard(LogKV store) {
+        ShardPreparation.run(store);
     }
 
     /** Returns the address on which the server listens. */
@@ -157,8 +212,16 @@ public final class LogKVServer implements AutoCloseable {
         return Optional.ofNullable(http).map(HttpPort::address);
     }
 
-    /** Returns the store, for metrics, backups and direct use of ordinary buckets. */
+    /**
+     * Returns the store, for metrics, backups and direct use of ordinary buckets.
+     *
+     * @throws IllegalStateException if the server is a node of a cluster
+     */
     public LogKV store() {
+        if (store == null) {
+            throw new IllegalStateException(
+                    "a node of a cluster has a store per shard, which only replication may change; use execute or a session");
+        }
         return store;
     }
 
@@ -189,7 +252,8 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     /**
-     * Waits until another thread has closed the server, and throws what that call threw.
+     * Waits until another thread has closed the server, and throws what that call threw. It also
+     * returns when a node is removed from its cluster; the server must still be closed.
      *
      * @throws IllegalStateException if a fatal error ended the server; it must still be closed
      */
@@ -204,7 +268,8 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Stops gracefully: accepts no more connections or requests, sends the replies to all commands
      * that have run, and fsyncs the store. Clients get two seconds to read the replies; blocked
-     * ones are disconnected. Closing a closed server has no effect.
+     * ones are disconnected. A node of a cluster first hands its shards over to other nodes.
+     * Closing a closed server has no effect.
      */
     @Override
     public synchronized void close() {
@@ -212,13 +277,14 @@ public final class LogKVServer implements AutoCloseable {
             return;
         }
         closing = true;
-        try (LogKV _ = ownsStore ? store : null) {
+        try (LogKV _ = ownsStore ? store : null;
+                Cluster _ = executor.cluster()) {
             try {
                 stopServing();
             } finally {
                 release();
             }
-            if (!ownsStore && store.stats().readOnlyReason().isEmpty()) {
+            if (store != null && !ownsStore && store.stats().readOnlyReason().isEmpty()) {
                 store.sync();
             }
         } catch (RuntimeException | Error e) {
@@ -231,9 +297,13 @@ public final class LogKVServer implements AutoCloseable {
     private void stopServing() {
         Optional.ofNullable(http).ifPresent(HttpPort::markStopping);
         if (!loop.isShuttingDown()) {
-            listener.stopAccepting();
-            executor.stop().join();
-            listener.drainConnections();
+            try {
+                Optional.ofNullable(executor.cluster()).ifPresent(Cluster::handOver);
+            } finally {
+                listener.stopAccepting();
+                executor.stop().join();
+                listener.drainConnections();
+            }
         }
     }
 

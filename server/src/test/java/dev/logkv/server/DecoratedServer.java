@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,18 @@ public final class DecoratedServer {
             LogKV store, ServerOptions options, long bytesMax, Interceptor interceptor) {
         return LogKVServer.start(
                 store, options, real -> new Decorator(real, bytesMax, interceptor));
+    }
+
+    /** Starts a server for a cluster. */
+    public static LogKVServer start(Cluster cluster, ServerOptions options) {
+        return LogKVServer.start(cluster, options);
+    }
+
+    /** Returns a store in memory that is ready to be a shard. */
+    public static LogKV newShard() {
+        LogKV store = LogKV.inMemory();
+        LogKVServer.prepareShard(store);
+        return store;
     }
 
     private record Decorator(Committer real, long lowerBytesMax, Interceptor interceptor)

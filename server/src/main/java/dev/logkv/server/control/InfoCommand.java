@@ -227,6 +227,9 @@ public final class InfoCommand {
     }
 
     private void store(Report report) {
+        if (node.store() == null) {
+            return;
+        }
         Stats stats = node.store().stats();
         report.add("store_read_only", stats.readOnlyReason().isPresent() ? 1 : 0);
         report.add("store_corrupt_files", stats.corruptFiles().size());

@@ -28,6 +28,7 @@ public final class Client implements Caller {
     private byte[] libraryName = Bytes.EMPTY;
     private byte[] libraryVersion = Bytes.EMPTY;
     private boolean noEvict;
+    private boolean readOnly;
     private @Nullable Transaction transaction;
     private long registeredBytes;
     private boolean quitting;
@@ -209,6 +210,15 @@ public final class Client implements Caller {
         this.noEvict = noEvict;
     }
 
+    /** Returns whether a replica that does not lead may serve its reads, which may be stale. */
+    public boolean isReadOnly() {
+        return readOnly;
+    }
+
+    public void setReadOnly(boolean readOnly) {
+        this.readOnly = readOnly;
+    }
+
     /** Sets whether it gets replies, from the current request on. It always gets messages. */
     public void setReplying(boolean replying) {
         lastMutedRequest = replying ? -1 : Long.MAX_VALUE;
@@ -244,6 +254,7 @@ public final class Client implements Caller {
         boolean savedResp3 = resp3;
         byte[][] savedNames = {name, libraryName, libraryVersion};
         boolean savedNoEvict = noEvict;
+        boolean savedReadOnly = readOnly;
         long savedMuted = lastMutedRequest;
         return () -> {
             database = savedDatabase;
@@ -252,6 +263,7 @@ public final class Client implements Caller {
             libraryName = savedNames[1];
             libraryVersion = savedNames[2];
             noEvict = savedNoEvict;
+            readOnly = savedReadOnly;
             lastMutedRequest = savedMuted;
         };
     }

@@ -9,10 +9,15 @@ import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +39,11 @@ public final class Dispatcher {
 
     /** Whether the round has writes other than the deletion of expired keys. */
     private boolean roundHasWrites;
+
+    private boolean isNested;
+
+    /** What the running command replies with later, if it does. */
+    private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
 
     Dispatcher(
             Executor executor,
@@ -61,6 +71,7 @@ public final class Dispatcher {
     public void runNested(Client client, Command command, byte[][] request) {
         ReplyBuffer reply = outbox.replies();
         int from = reply.position();
+        isNested = true;
         try {
             invoke(new Call(command, request, client, keyspace, reply, null));
         } catch (CommandException e) {
@@ -68,7 +79,25 @@ public final class Dispatcher {
                 throw e;
             }
             outbox.replaceWithError(from, e.reply());
+        } finally {
+            isNested = false;
         }
+    }
+
+    /**
+     * Starts an operation whose result is the reply to the running command. The client waits for
+     * it. This must be the handler's last step, and the handler writes no reply.
+     *
+     * @param operation if its result fails, the reply is {@code ERR} and the failure's message
+     * @param writer runs on the event loop
+     * @throws CommandException inside a transaction, without starting the operation
+     */
+    public <T extends @Nullable Object> void replyLater(
+            Supplier<CompletableFuture<T>> operation, BiConsumer<ReplyBuffer, T> writer) {
+        if (isNested) {
+            throw new CommandException("ERR Command not allowed inside a transaction");
+        }
+        laterReply = operation.get().thenApply(result -> reply -> writer.accept(reply, result));
     }
 
     /** Runs an action if the current command, or one that encloses it, is undone. */
@@ -184,7 +213,11 @@ public final class Dispatcher {
         executor.statistics().addLookups(keyspace.hits(), keyspace.misses());
         boolean usedPendingWrites = overlay.accesses() != accesses;
         outbox.setDependent(roundHasWrites && usedPendingWrites);
-        if (wait == null) {
+        if (laterReply != null) {
+            reply.truncate(from);
+            awaitReply(client, request, laterReply);
+            laterReply = null;
+        } else if (wait == null) {
             outbox.end(client, command, from);
         } else {
             reply.truncate(from);
@@ -193,6 +226,32 @@ public final class Dispatcher {
         // A reply is right even if an expired key is not deleted, but that key's event is not.
         outbox.setDependent(usedPendingWrites);
         keyEvents.handle(client);
+    }
+
+    private void awaitReply(
+            Client client, byte[][] request, CompletableFuture<Consumer<ReplyBuffer>> later) {
+        client.beginWait(request, 0);
+        var _ =
+                later.whenCompleteAsync(
+                        (writer, failure) ->
+                                executor.rounds()
+                                        .submit(
+                                                () -> {
+                                                    client.endWait();
+                                                    if (failure == null) {
+                                                        outbox.reply(client, writer);
+                                                    } else {
+                                                        outbox.error(
+                                                                client,
+                                                                Text.utf8(
+                                                                        "ERR "
+                                                                                + Failures.unwrap(
+                                                                                                failure)
+                                                                                        .getMessage()));
+                                                    }
+                                                    executor.rounds().wake(client);
+                                                }),
+                        executor.loop());
     }
 
     private void invoke(Call call) {

@@ -3,13 +3,20 @@ package dev.logkv.server.executor;
 import dev.logkv.LogKV;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.executor.Statistics.Counter;
+import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Replica;
 import dev.logkv.server.storage.Overlay;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Executor {
     private final ScheduledExecutorService loop;
+    private final @Nullable Cluster cluster;
+    private final List<Replica> replicas = new CopyOnWriteArrayList<>();
     private final Limits limits;
     private final @Nullable Password password;
     private final WallClock clock;
@@ -35,6 +44,7 @@ public final class Executor {
     private final Tracking tracking;
     private final Pause pause = new Pause(this);
     private final Rounds rounds;
+    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     private long lastClientId;
 
     /**
@@ -51,6 +61,29 @@ public final class Executor {
             InstantSource time,
             Limits limits,
             @Nullable Password password) {
+        this(store, committer, null, loop, time, limits, password);
+        Layout.initialize(keyspace.overlay());
+    }
+
+    /** Creates the executor of a cluster's node. {@link #start} also starts the cluster. */
+    public Executor(
+            Cluster cluster,
+            ScheduledExecutorService loop,
+            InstantSource time,
+            Limits limits,
+            @Nullable Password password) {
+        this(null, new NoData(), cluster, loop, time, limits, password);
+    }
+
+    private Executor(
+            @Nullable LogKV store,
+            Committer committer,
+            @Nullable Cluster cluster,
+            ScheduledExecutorService loop,
+            InstantSource time,
+            Limits limits,
+            @Nullable Password password) {
+        this.cluster = cluster;
         this.loop = loop;
         this.limits = limits;
         this.password = password;
@@ -74,6 +107,9 @@ public final class Executor {
     public void start() {
         statistics.start(commands);
         rounds.start();
+        if (cluster != null) {
+            cluster.start(new ClusterObserver(replicas, ended));
+        }
     }
 
     /** Registers a connection. If it cannot be served, it gets an error and is closed. */
@@ -110,6 +146,31 @@ public final class Executor {
      */
     public CompletableFuture<@Nullable Void> stop() {
         return rounds.stop();
+    }
+
+    /** Completes when the cluster has removed this node; fails if the node cannot continue. */
+    public CompletableFuture<@Nullable Void> ended() {
+        return ended;
+    }
+
+    /** Returns the cluster, or null for a standalone server. Any thread may call this. */
+    public @Nullable Cluster cluster() {
+        return cluster;
+    }
+
+    /**
+     * Returns the attached replicas, by shard. Any thread may call this, but only on the event loop
+     * are their stores certain to be open.
+     */
+    public List<Replica> replicas() {
+        return replicas.stream().sorted(Comparator.comparingInt(Replica::shard)).toList();
+    }
+
+    /** Returns the number of keys that a replica has applied. */
+    public static Database.Counts counts(Replica replica) {
+        return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom())
+                .database(0)
+                .counts();
     }
 
     public CommandTable commands() {
@@ -168,9 +229,14 @@ public final class Executor {
     /** Releases a client's transaction, watched keys, subscriptions and tracking. */
     public void resetSession(Client client) {
         client.setTransaction(null);
+        client.setReadOnly(false);
         watches.unwatch(client);
         pubSub.unsubscribeAll(client);
         tracking.set(client, null);
+    }
+
+    ScheduledExecutorService loop() {
+        return loop;
     }
 
     Rounds rounds() {

@@ -34,14 +34,18 @@ final class Failures {
 
     /** Returns the error reply for a commit that has failed. */
     String ofCommit(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+        Throwable cause = unwrap(failure);
         return describe(cause)
                 + (cause instanceof LogKVException.Io || cause instanceof OutOfMemoryError
                         ? "; the write may or may not have been stored"
                         : "");
+    }
+
+    /** Returns what a future has failed with. */
+    static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
     }
 
     private String describe(Throwable failure) {

@@ -11,9 +11,9 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,12 +50,12 @@ public final class HttpPort implements AutoCloseable {
             InetSocketAddress address,
             @Nullable Tls tls,
             Access access,
-            LogKV store,
+            @Nullable LogKV store,
             Executor executor) {
-        this.store = store;
+        this.store = Objects.requireNonNull(store);
         this.executor = executor;
         this.access = access;
-        health = new Health(store, System::nanoTime);
+        health = new Health(this.store, System::nanoTime);
         pages = Map.of("/health", health::check, "/metrics", this::scrape);
         try {
             listener = new Listener(loop, address, tls, () -> CONNECTIONS_MAX, this::accept);

@@ -28,9 +28,9 @@ public final class Keyspace {
 
     private final Overlay overlay;
     private final RandomGenerator random;
-    private final SipHash hash;
     private final List<Database> databases = new ArrayList<>();
     private final List<KeyEvent> events = new ArrayList<>();
+    private @Nullable SipHash hash;
     private long now;
 
     /** The partition of each database, cached for the round; null while a swap is pending. */
@@ -42,16 +42,10 @@ public final class Keyspace {
     private long hits;
     private long misses;
 
-    /**
-     * Opens the keyspace. The caller must then commit the overlay, which has the layout marker if
-     * the store is served for the first time.
-     *
-     * @throws IllegalStateException if the reserved buckets hold other data
-     */
+    /** Creates the keyspace of a store that has the layout marker, or is about to get it. */
     public Keyspace(Overlay overlay, RandomGenerator random) {
         this.overlay = overlay;
         this.random = random;
-        this.hash = Layout.open(overlay);
         for (int index = 0; index < DATABASES; index++) {
             databases.add(new Database(this, index));
         }
@@ -82,6 +76,9 @@ public final class Keyspace {
 
     /** Returns the store's keyed hash of a name, which is also valid as a cursor. */
     public long hash(byte[] name) {
+        if (hash == null) {
+            hash = Layout.hash(overlay);
+        }
         return hash.hash(name) >>> (Long.SIZE - CURSOR_BITS);
     }
 

@@ -10,11 +10,12 @@ import java.nio.ByteOrder;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The reserved buckets, and the marker that says that they hold the server's data. */
 public final class Layout {
     // On disk: never change.
-    static final String KEYS = "redis.keys";
+    public static final String KEYS = "redis.keys";
     static final String ELEMENTS = "redis.elements";
     static final String SCORES = "redis.scores";
     static final String EXPIRY = "redis.expiry";
@@ -33,23 +34,19 @@ public final class Layout {
     }
 
     /**
-     * Checks the marker and returns the store's keyed hash. If there is no marker, one with a new
-     * seed is added to the overlay.
+     * Checks the marker. If there is none, one with a new seed is added to the overlay, which the
+     * caller must then commit.
      *
      * @throws IllegalStateException if the reserved buckets hold other data
      * @throws LogKVException.UnsupportedFormat if a newer release wrote them
      */
-    static SipHash open(Overlay overlay) {
-        byte[] marker = overlay.bucket(STATE).get(MARKER_KEY);
-        int versionEnd = MAGIC.length + Integer.BYTES;
-        if (marker == null
-                || marker.length < versionEnd
-                || !Arrays.equals(marker, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+    public static void initialize(Overlay overlay) {
+        if (!isMarker(overlay.bucket(STATE).get(MARKER_KEY))) {
             RESERVED.forEach(bucket -> checkEmpty(overlay, bucket));
             byte[] seed = new byte[SEED_BYTES];
             new SecureRandom().nextBytes(seed);
-            marker =
-                    ByteBuffer.allocate(versionEnd + SEED_BYTES)
+            byte[] marker =
+                    ByteBuffer.allocate(MAGIC.length + Integer.BYTES + SEED_BYTES)
                             .put(MAGIC)
                             .putInt(VERSION)
                             .put(seed)
@@ -58,6 +55,15 @@ public final class Layout {
             overlay.bucket(STATE).put(MARKER_KEY, marker);
             overlay.release();
         }
+        hash(overlay);
+    }
+
+    /** Returns the store's keyed hash, whose seed is in the marker. */
+    static SipHash hash(Overlay overlay) {
+        byte[] marker = overlay.bucket(STATE).get(MARKER_KEY);
+        if (!isMarker(marker)) {
+            throw new IllegalStateException("the bucket " + STATE + " has no layout marker");
+        }
         ByteBuffer fields = ByteBuffer.wrap(marker).position(MAGIC.length);
         int version = fields.getInt();
         if (version != VERSION) {
@@ -65,6 +71,12 @@ public final class Layout {
         }
         fields.order(ByteOrder.LITTLE_ENDIAN);
         return new SipHash(fields.getLong(), fields.getLong());
+    }
+
+    private static boolean isMarker(byte @Nullable [] value) {
+        return value != null
+                && value.length >= MAGIC.length + Integer.BYTES
+                && Arrays.equals(value, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
     private static void checkEmpty(Overlay overlay, String bucket) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store as the commands of a round see it: the committed data under the round's pending writes.
@@ -29,7 +30,7 @@ public final class Overlay {
 
     private record Savepoint(int undoCount, long serial, long bytes, boolean grows) {}
 
-    private final LogKV store;
+    private final @Nullable LogKV store;
     private final long commandBytesMax;
     private final Map<String, BucketView> buckets = new LinkedHashMap<>();
     private final ArrayList<Savepoint> savepoints = new ArrayList<>();
@@ -44,10 +45,11 @@ public final class Overlay {
     /**
      * Creates an empty overlay.
      *
+     * @param store null for an overlay on no data
      * @param commandBytesMax the limit for the writes and the working memory of an outermost
      *     savepoint
      */
-    public Overlay(LogKV store, long commandBytesMax) {
+    public Overlay(@Nullable LogKV store, long commandBytesMax) {
         this.store = store;
         this.commandBytesMax = commandBytesMax;
     }
@@ -56,7 +58,7 @@ public final class Overlay {
     public BucketView bucket(String name) {
         BucketView view = buckets.get(name);
         if (view == null) {
-            view = new BucketView(this, store.findBucket(name));
+            view = new BucketView(this, store == null ? null : store.findBucket(name));
             buckets.put(name, view);
         }
         return view;
@@ -64,7 +66,7 @@ public final class Overlay {
 
     /** Returns the names of the buckets that exist or that this round creates, in any order. */
     public Set<String> bucketNames() {
-        var names = new HashSet<>(store.bucketNames());
+        var names = new HashSet<String>(store == null ? Set.of() : store.bucketNames());
         names.add("");
         buckets.forEach(
                 (name, view) -> {

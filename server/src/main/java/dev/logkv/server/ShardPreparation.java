@@ -1,0 +1,104 @@
+package dev.logkv.server;
+
+import dev.logkv.Cursor;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Overlay;
+import dev.logkv.server.storage.StoreCommitter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+
+/** Makes a store ready to be served as a shard of a cluster. */
+final class ShardPreparation {
+    private static final System.Logger LOG = System.getLogger(ShardPreparation.class.getName());
+
+    /** What one command can write in a cluster: a log entry, less the rest of its round. */
+    private static final long COMMAND_BYTES_MAX = 3 << 20;
+
+    private static final int EXAMPLES_MAX = 5;
+
+    private final LogKV store;
+    private final List<String> examples = new ArrayList<>();
+    private long largeValues;
+
+    private ShardPreparation(LogKV store) {
+        this.store = store;
+    }
+
+    /**
+     * Writes the layout marker if there is none, and warns of values that are too large for a
+     * cluster to write.
+     *
+     * @throws IllegalStateException if a database other than 0 has keys, or a reserved bucket holds
+     *     other data; nothing was changed
+     */
+    static void run(LogKV store) {
+        var overlay = new Overlay(store, Long.MAX_VALUE);
+        Layout.initialize(overlay);
+        var keyspace = new Keyspace(overlay, new SplittableRandom());
+        for (int index = 1; index < Keyspace.DATABASES; index++) {
+            long keys = keyspace.database(index).counts().keys();
+            if (keys > 0) {
+                overlay.drain(); // releases the cursors
+                throw new IllegalStateException(
+                        String.format(
+                                Locale.ROOT,
+                                "database %d has %,d keys, but a cluster has only database 0; nothing was changed. Move or delete them first",
+                                index,
+                                keys));
+            }
+        }
+        try {
+            new StoreCommitter(store, Durability.SYNC).commit(overlay.drain()).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+        new ShardPreparation(store).warnOfLargeValues(keyspace.database(0));
+    }
+
+    private void warnOfLargeValues(Database database) {
+        for (String name : database.keyspace().overlay().bucketNames()) {
+            check(name, database);
+        }
+        if (largeValues > 0) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    String.format(
+                            Locale.ROOT,
+                            "values larger than the %,d bytes that one command can write in a cluster: %,d, such as %s. They can be read, replaced and deleted, but not modified or copied",
+                            COMMAND_BYTES_MAX,
+                            largeValues,
+                            String.join(", ", examples)));
+        }
+    }
+
+    private void check(String bucket, Database database) {
+        try (Cursor cursor = store.bucket(bucket).scan(Range.all())) {
+            while (cursor.next()) {
+                if (cursor.valueSegment().byteSize() > COMMAND_BYTES_MAX
+                        && largeValues++ < EXAMPLES_MAX) {
+                    examples.add(describe(bucket, cursor, database));
+                }
+            }
+        }
+    }
+
+    private static String describe(String bucket, Cursor cursor, Database database) {
+        if (bucket.equals(Layout.KEYS)) {
+            byte[] name = Item.ofEntry(database, cursor.key(), cursor.value()).name();
+            return "the key '" + Text.excerpt(name) + "'";
+        }
+        return Layout.isReserved(bucket)
+                ? "an element of a collection"
+                : "'" + Text.excerpt(cursor.key()) + "' in the bucket '" + bucket + "'";
+    }
+}

@@ -1,0 +1,134 @@
+package dev.logkv.server.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.server.DecoratedServer;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.NotCommittedException;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.storage.StoreCommitter;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A replica in memory, whose leadership and commits a test controls. */
+public final class FakeReplica implements Replica {
+    private final int shard;
+    private final LogKV store = DecoratedServer.newShard();
+    private final Committer committer = new StoreCommitter(store, Durability.BUFFERED);
+    private final BlockingQueue<HeldCommit> held = new LinkedBlockingQueue<>();
+    private final AtomicLong epoch = new AtomicLong();
+    private final AtomicLong commits = new AtomicLong();
+    private volatile boolean leads = true;
+    private volatile boolean holds;
+    private volatile long appliedMillis;
+
+    FakeReplica(int shard) {
+        this.shard = shard;
+    }
+
+    /** Sets whether it leads, without a change of the topology. Either way a new epoch begins. */
+    public void setLeading(boolean leading) {
+        epoch.incrementAndGet();
+        leads = leading;
+    }
+
+    public void setAppliedMillis(long millis) {
+        appliedMillis = millis;
+    }
+
+    /** Makes the next commit wait for the test, which gets it from {@link #awaitCommit}. */
+    public void holdNextCommit() {
+        holds = true;
+    }
+
+    public HeldCommit awaitCommit() throws InterruptedException {
+        HeldCommit commit = held.poll(30, TimeUnit.SECONDS);
+        assertThat(commit).as("a held commit").isNotNull();
+        return commit;
+    }
+
+    /** Returns the number of commits that were started. */
+    public long commits() {
+        return commits.get();
+    }
+
+    /** Changes the store, as the entry of another leader does. */
+    public synchronized void apply(Effects effects) {
+        committer.commit(effects).join();
+    }
+
+    @Override
+    public int shard() {
+        return shard;
+    }
+
+    @Override
+    public LogKV store() {
+        return store;
+    }
+
+    @Override
+    public Lead beginRound(long millis) {
+        return leads ? new Lead(epoch.get(), Math.max(millis, appliedMillis)) : null;
+    }
+
+    @Override
+    public long appliedMillis() {
+        return appliedMillis;
+    }
+
+    @Override
+    public long bytesMax() {
+        return 4 << 20;
+    }
+
+    @Override
+    public boolean hasRoomFor(long bytes) {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(Effects effects) {
+        commits.incrementAndGet();
+        var commit = new HeldCommit(effects);
+        if (holds) {
+            holds = false;
+            held.add(commit);
+        } else if (leads) {
+            commit.succeed();
+        } else {
+            commit.fail(false);
+        }
+        return commit.result;
+    }
+
+    /** A commit in progress. */
+    public final class HeldCommit {
+        private final Effects effects;
+        private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+        private HeldCommit(Effects effects) {
+            this.effects = effects;
+        }
+
+        public Effects effects() {
+            return effects;
+        }
+
+        public void succeed() {
+            apply(effects);
+            result.complete(null);
+        }
+
+        /** Fails without applying the effects. */
+        public void fail(boolean isUndecided) {
+            result.completeExceptionally(new NotCommittedException("no quorum", isUndecided));
+        }
+    }
+}
