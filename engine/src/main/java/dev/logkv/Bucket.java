@@ -146,6 +146,16 @@ public interface Bucket {
             byte[] key, Function<? super MemorySegment, ? extends R> reader);
 
     /**
+     * Reads a value like {@link #read(byte[], Function)}, but also treats it as absent if it
+     * expires at or before an instant. This serves a caller whose time is ahead of the {@linkplain
+     * Options.Builder#expiryClock expiry clock}; an earlier instant reveals no expired value.
+     */
+    default <R extends @Nullable Object> @Nullable R read(
+            byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
+        throw new UnsupportedOperationException("read at an instant");
+    }
+
+    /**
      * Atomically replaces a key's value if it equals the expected value. If several threads expect
      * the same value, one succeeds. The new value does not expire, even if the old one had an
      * expiry; pass an {@link Expiry} to set or keep one.

@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,20 @@ public interface Snapshot extends AutoCloseable {
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);
 
-    /** Reads a value without copying it; see {@link Bucket#read}. */
+    /** Reads a value without copying it; see {@link Bucket#read(byte[], Function)}. */
     <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader);
+
+    /**
+     * Reads a value that is live at an instant; see {@link Bucket#read(byte[], Instant, Function)}.
+     */
+    default <R extends @Nullable Object> @Nullable R read(
+            Bucket bucket,
+            byte[] key,
+            Instant liveAt,
+            Function<? super MemorySegment, ? extends R> reader) {
+        throw new UnsupportedOperationException("read at an instant");
+    }
 
     /** Returns a cursor over a range of the default bucket. It must be closed. */
     Cursor scan(Range range);

@@ -18,6 +18,7 @@ import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.table.Table;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,9 @@ public final class ReadPath {
 
     /** A sentinel sequence number: the newest one that is visible at the time of the read. */
     public static final long LATEST = Long.MAX_VALUE;
+
+    /** The last epoch second whose milliseconds all precede {@link Operation#NEVER}. */
+    private static final long SECONDS_MAX = Operation.NEVER / 1000 - 1;
 
     private final ReadState state;
     private final PointReads reads;
@@ -237,6 +241,18 @@ public final class ReadPath {
             long sequence,
             Function<? super MemorySegment, ? extends R> reader) {
         return read(bucket, key, sequence, clock.millis(), null, reader);
+    }
+
+    /** Applies a function to a key's value, if it is live both now and at an instant. */
+    public <R extends @Nullable Object> @Nullable R read(
+            int bucket,
+            byte[] key,
+            long sequence,
+            Instant liveAt,
+            Function<? super MemorySegment, ? extends R> reader) {
+        long seconds = Math.clamp(liveAt.getEpochSecond(), -SECONDS_MAX, SECONDS_MAX);
+        long millis = seconds * 1000 + liveAt.getNano() / 1_000_000;
+        return read(bucket, key, sequence, Math.max(clock.millis(), millis), null, reader);
     }
 
     /**

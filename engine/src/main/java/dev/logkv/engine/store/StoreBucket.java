@@ -456,6 +456,14 @@ class StoreBucket implements Bucket {
     }
 
     @Override
+    public <R extends @Nullable Object> @Nullable R read(
+            byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
+        Arguments.checkKey(key);
+        checkRead();
+        return readPath.read(id, key, ReadPath.LATEST, liveAt, reader);
+    }
+
+    @Override
     public Cursor scan(Range range) {
         checkRead();
         return readPath.scan(id, range, ReadPath.LATEST);

@@ -10,6 +10,7 @@ import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.write.WritePath;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -80,9 +81,18 @@ final class StoreSnapshot implements Snapshot {
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader) {
+        return read(bucket, key, Instant.MIN, reader);
+    }
+
+    @Override
+    public <R extends @Nullable Object> @Nullable R read(
+            Bucket bucket,
+            byte[] key,
+            Instant liveAt,
+            Function<? super MemorySegment, ? extends R> reader) {
         checkOpen();
         Arguments.checkKey(key);
-        R result = readPath.read(idOf(bucket), key, sequence, reader);
+        R result = readPath.read(idOf(bucket), key, sequence, liveAt, reader);
         checkOpen();
         return result;
     }

@@ -159,7 +159,7 @@ public final class BucketCommands {
     private static void buckets(Call call) {
         Overlay overlay = call.keyspace().overlay();
         Set<String> names = overlay.bucketNames();
-        try (Scan scan = overlay.bucket("").scan(Range.all())) {
+        try (Scan scan = overlay.bucket("").at(call.now()).scan(Range.all())) {
             if (!scan.next()) {
                 names.remove("");
             }
@@ -193,7 +193,7 @@ public final class BucketCommands {
         if (Layout.isReserved(name)) {
             throw new CommandException("ERR the bucket '" + name + "' is reserved for Redis keys");
         }
-        return call.keyspace().overlay().bucket(name);
+        return call.keyspace().overlay().bucket(name).at(call.now());
     }
 
     private static byte[] key(Call call, int index) {

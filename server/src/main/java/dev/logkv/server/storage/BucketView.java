@@ -5,6 +5,7 @@ import dev.logkv.Range;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,9 +39,22 @@ public final class BucketView {
 
     private @Nullable StoredCursor parked;
 
+    /** The time at which stored entries must be live, or null if the store's clock decides. */
+    private @Nullable Instant liveAt;
+
     BucketView(Overlay overlay, @Nullable Bucket stored) {
         this.overlay = overlay;
         this.stored = stored;
+    }
+
+    /**
+     * Hides the stored entries that expire at or before the round's time, and returns this view. In
+     * a cluster, the store's expiry clock lags behind that time. The reserved buckets have no
+     * expiring entries, and do not need this.
+     */
+    public BucketView at(long nowMillis) {
+        liveAt = Instant.ofEpochMilli(nowMillis);
+        return this;
     }
 
     public byte @Nullable [] get(byte[] key) {
@@ -53,7 +67,10 @@ public final class BucketView {
             overlay.countAccess();
             return pending.value();
         }
-        return stored == null || deletedRange(key) != null ? null : stored.read(key, copier);
+        if (stored == null || deletedRange(key) != null) {
+            return null;
+        }
+        return liveAt == null ? stored.read(key, copier) : stored.read(key, liveAt, copier);
     }
 
     /** Returns whether a key exists, without copying its value. */
@@ -181,6 +198,15 @@ public final class BucketView {
             overlay.countAccess();
         }
         return range;
+    }
+
+    /** Returns whether the entry at a cursor is hidden by {@link #at}. */
+    boolean isExpired(StoredCursor cursor) {
+        if (liveAt == null) {
+            return false;
+        }
+        Instant expiry = cursor.expiry();
+        return expiry != null && !expiry.isAfter(liveAt);
     }
 
     DeletedRanges gaps() {

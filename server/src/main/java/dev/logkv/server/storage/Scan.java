@@ -142,7 +142,7 @@ public final class Scan implements AutoCloseable {
             }
             Range deleted = view.deletedRange(candidate);
             if (deleted == null) {
-                storedKey = candidate;
+                storedKey = view.isExpired(cursor) ? null : candidate;
             } else {
                 close();
                 cursor = view.scanStored(beyond(deleted));

@@ -4,6 +4,7 @@ import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Range;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,10 @@ final class StoredCursor {
 
     MemorySegment value() {
         return cursor.valueSegment();
+    }
+
+    @Nullable Instant expiry() {
+        return cursor.expiry();
     }
 
     /** Becomes a new cursor over a range, if the range starts at the current entry. */

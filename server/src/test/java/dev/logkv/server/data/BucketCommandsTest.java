@@ -112,6 +112,39 @@ class BucketCommandsTest {
     }
 
     @Test
+    void reads_whileTheStoresClockLags_hideEntriesFromTheirDeadlineOn() {
+        List.of("KV.PUT b a 1 PX 10", "KV.PUT b b 2 PX 11", "KV.PUT b c 3 PX 10", "KV.PUT b d 4")
+                .forEach(server::run);
+        server.store()
+                .put(bytes("k"), bytes("v"), Instant.ofEpochMilli(TestServer.START_MILLIS + 10));
+        server.advance(9);
+        server.expect("KV.GET b a", "1");
+        server.expect("KV.SCAN b", "[a, 1, b, 2, c, 3, d, 4]");
+        server.expect("KV.BUCKETS", "[, b]");
+
+        server.advance(1);
+
+        server.expect("KV.GET b a", "nil");
+        server.expect("KV.GET b b", "2");
+        server.expect("KV.SCAN b", "[b, 2, d, 4]");
+        server.expect("KV.SCAN b REV LIMIT 2", "[d, 4, b, 2]");
+        server.expect("KV.BUCKETS", "[b]");
+        assertThat(server.entries("b")).isEqualTo(4);
+    }
+
+    @Test
+    void conditionalWrites_whileTheStoresClockLags_findExpiredEntriesAbsent() {
+        List.of("KV.PUT b a 1 PX 10", "KV.PUT b b 2 PX 10", "KV.PUT b c 3").forEach(server::run);
+        server.advance(10);
+
+        server.expect("KV.CAS b a 1 5", ":0");
+        server.expect("KV.PUT b a 5 XX", "nil");
+        server.expect("KV.DEL b a b c", ":1");
+        List.of("MULTI", "KV.SCAN b", "KV.PUT b b 6 NX", "KV.SCAN b").forEach(server::run);
+        server.expect("EXEC", "[[], +OK, [b, 6]]");
+    }
+
+    @Test
     void bucket_thatTheHostDrops_isCreatedAgain() {
         server.run("KV.PUT b old v");
         server.store().dropBucket("b");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * A server for each test, on an in-memory store and a free loopback port, with a clock that only
- * the test advances. Register it as a field with {@code @RegisterExtension}.
+ * the test advances. The store's own expiry clock never advances, like that of an idle replica.
+ * Register it as a field with {@code @RegisterExtension}.
  */
 public final class TestServer implements BeforeEachCallback, AfterEachCallback {
     public static final long START_MILLIS = 1_800_000_000_000L;
@@ -40,7 +42,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        store = LogKV.inMemory();
+        store = LogKV.inMemory(Options.builder().expiryClock(() -> Instant.EPOCH).build());
         start();
     }
 
