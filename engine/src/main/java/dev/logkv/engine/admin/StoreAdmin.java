@@ -11,6 +11,7 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import dev.logkv.engine.version.FileNames;
+import dev.logkv.engine.version.NodeMarker;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -297,6 +298,7 @@ public final class StoreAdmin {
     private static StoreFiles existingFiles(Directory directory) throws IOException {
         StoredManifest.checkNotRestoring(directory);
         StoreFiles files = StoreFiles.of(directory);
+        files.manifests().forEach(number -> NodeMarker.checkIsNot(number, directory));
         if (files.isEmpty()) {
             throw new IllegalArgumentException("there is no store in " + directory.path());
         }

@@ -45,6 +45,7 @@ public record StoredManifest(
      */
     public static @Nullable StoredManifest newest(Directory directory) throws IOException {
         long number = newestNumber(directory);
+        NodeMarker.checkIsNot(number, directory);
         return number == 0 ? null : read(directory, ManifestFiles.name(number), number);
     }
 

@@ -1,0 +1,329 @@
+package dev.logkv.cluster;
+
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.server.spi.Replica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Turns a directory into a node's, before the node founds or joins a cluster. Layout:
+ * docs/format/cluster.md.
+ *
+ * <p>The marker is durable before any file of a store moves, and the store gets its final name only
+ * when it is complete. So no open sees a partial store, and the same call resumes after a crash.
+ * The files are renamed, not copied, which keeps the store's id, backup holds and named feeds.
+ */
+final class StoreAdoption {
+    /** Named like the newest possible manifest. On disk: never change. */
+    static final String MARKER = "999999999999.manifest";
+
+    /** A manifest header of format version 65535, which no release reads. On disk: never change. */
+    private static final String MARKER_HEADER =
+            "4c4f474b560d0a1a0400ffff2c000000" + "00".repeat(16) + "ff0fa5d4e800000045b99560";
+
+    private static final String MARKER_TEXT =
+            "\nThis directory belongs to a LogKV cluster node. Do not delete this file.\n";
+
+    /** The bucket that the server fills when it prepares a new store. */
+    private static final String SERVER_STATE = "redis.state";
+
+    private static final String SHARDS = "shards";
+    private static final String STORE = "store";
+    private static final String LOCK = "LOCK";
+    private static final String UNFINISHED = ".tmp";
+    private static final String UNFINISHED_MARKER = "marker" + UNFINISHED;
+
+    /** Segments, tables, manifests and loads, which are numbered, and holds. */
+    private static final Pattern STORE_FILE =
+            Pattern.compile(
+                    "(\\p{Nd}{12}\\.(log|values|table|manifest|load|unload|loaded)|.+\\.hold)(\\..+)?");
+
+    /** Names that say nothing about what a directory is used for. */
+    private static final Pattern NEUTRAL =
+            Pattern.compile(
+                    "node|shards(\\.tmp)?|marker\\.tmp|LOCK(\\.new)?|READERS|lost\\+found|\\..*"
+                            + "|System Volume Information|\\$RECYCLE\\.BIN");
+
+    private final Path directory;
+    private final Runnable crashPoint;
+
+    /**
+     * Creates an adoption of a directory, which need not exist.
+     *
+     * @param crashPoint runs after each change to the file system; tests throw from it
+     */
+    StoreAdoption(Path directory, Runnable crashPoint) {
+        this.directory = directory;
+        this.crashPoint = crashPoint;
+    }
+
+    /**
+     * Prepares a directory for founding a cluster. Afterwards every shard has a store, which is
+     * empty in a new cluster.
+     *
+     * @param shards 0 for as many as the directory has, and at least one
+     * @param preparer is given a store in the directory itself, before that store moves
+     * @return the number of shards
+     * @throws IllegalStateException if the directory cannot found such a cluster
+     */
+    static int forFounding(Path directory, int shards, Consumer<LogKV> preparer) {
+        return new StoreAdoption(directory, () -> {}).found(shards, preparer);
+    }
+
+    /**
+     * Prepares a directory for joining a cluster.
+     *
+     * @throws IllegalStateException if it has data or foreign files
+     */
+    static void forJoining(Path directory) {
+        new StoreAdoption(directory, () -> {}).join();
+    }
+
+    int found(int shards, Consumer<LogKV> preparer) {
+        try {
+            if (!storeFiles(directory).isEmpty()) {
+                adoptStore(shards, preparer);
+            }
+            if (Files.isDirectory(unfinishedStore())) {
+                rename(unfinishedStore(), store(0));
+            }
+            checkNotForeign();
+            int present = checkShards(shards);
+            mark();
+            return present > 0 ? present : createShards(Math.max(1, shards));
+        } catch (IOException e) {
+            throw failure(e);
+        } catch (LogKVException e) {
+            throw new IllegalStateException(
+                    "cannot found a cluster in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    void join() {
+        try {
+            if (!storeFiles(directory).isEmpty() || !shardNames().isEmpty()) {
+                throw new IllegalStateException(
+                        directory
+                                + " contains data, but a joining node gets all its data from the cluster."
+                                + " Use an empty directory, or found a cluster from this one with --cluster-init");
+            }
+            checkNotForeign();
+            mark();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Moves the files of the store in the directory itself to the unfinished store. */
+    private void adoptStore(int shards, Consumer<LogKV> preparer) throws IOException {
+        if (shards > 1) {
+            throw new IllegalStateException(
+                    "the store in %s founds one shard, not %s. Omit --shards, or use an empty directory"
+                            .formatted(directory, shards));
+        }
+        List<String> present = shardNames();
+        if (isMarked() ? Files.exists(store(0)) || present.size() > 1 : !present.isEmpty()) {
+            throw new IllegalStateException(
+                    "%s contains both a store and the directory '%s'. Move one of them away"
+                            .formatted(directory, SHARDS));
+        }
+        if (!isMarked()) {
+            try (LogKV store = LogKV.open(directory)) {
+                checkPosition(store, directory, 0, 1);
+                preparer.accept(store);
+            }
+        }
+        try (FileChannel lock = open(directory.resolve(LOCK))) {
+            if (lock.tryLock() == null) {
+                throw new IllegalStateException(directory + " is in use by another process");
+            }
+            mark();
+            moveStoreFiles();
+        }
+    }
+
+    private void moveStoreFiles() throws IOException {
+        Path target = unfinishedStore();
+        create(target);
+        for (String name : storeFiles(directory)) {
+            Files.move(
+                    directory.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            crashPoint.run();
+        }
+    }
+
+    /** Returns the number of shards that have a store, after checking that none is missing. */
+    private int checkShards(int shards) throws IOException {
+        List<String> names = shardNames();
+        for (int shard = 0; shard < names.size(); shard++) {
+            if (storeFiles(store(shard)).isEmpty()) {
+                throw new IllegalStateException(
+                        "there is no store in %s, although %s contains %s. Restore every shard, numbered from 0"
+                                .formatted(store(shard), directory.resolve(SHARDS), names));
+            }
+            try (LogKV store = LogKV.openReadOnly(store(shard))) {
+                checkPosition(store, store(shard), shard, names.size());
+            }
+        }
+        if (shards != 0 && !names.isEmpty() && shards != names.size()) {
+            throw new IllegalStateException(
+                    "%s has the stores of %s shards, not %s. Omit --shards: the number cannot change"
+                            .formatted(directory, names.size(), shards));
+        }
+        return names.size();
+    }
+
+    /** Checks that a store's keys are those of the given shard. */
+    private static void checkPosition(LogKV store, Path path, int shard, int shards) {
+        if (shards > 1 && store.findBucket(Replica.STATE_BUCKET) == null && hasKeys(store)) {
+            throw new IllegalStateException(
+                    "the store in %s was never a shard, so it cannot be shard %s of %s"
+                            .formatted(path, shard, shards));
+        }
+    }
+
+    private static boolean hasKeys(LogKV store) {
+        return store.bucketNames().stream()
+                .anyMatch(name -> !name.equals(SERVER_STATE) && store.bucket(name).first() != null);
+    }
+
+    /** Creates all stores atomically, so that a missing shard always means missing data. */
+    private int createShards(int shards) throws IOException {
+        Path unfinished = directory.resolve(SHARDS + UNFINISHED);
+        deleteTree(unfinished);
+        for (int shard = 0; shard < shards; shard++) {
+            Path store = unfinished.resolve(Integer.toString(shard), STORE);
+            create(store);
+            LogKV.open(store).close();
+            crashPoint.run();
+        }
+        rename(unfinished, directory.resolve(SHARDS));
+        return shards;
+    }
+
+    private void checkNotForeign() throws IOException {
+        if (isMarked()) {
+            return;
+        }
+        for (String name : list(directory)) {
+            if (!NEUTRAL.matcher(name).matches()) {
+                throw new IllegalStateException(
+                        "%s contains '%s', and is neither a store nor a node's directory. Use an empty directory"
+                                .formatted(directory, name));
+            }
+        }
+    }
+
+    private boolean isMarked() {
+        return Files.exists(directory.resolve(MARKER));
+    }
+
+    private void mark() throws IOException {
+        create(directory);
+        if (isMarked()) {
+            sync(directory); // the process that renamed it may have crashed before the sync
+            return;
+        }
+        Path unfinished = directory.resolve(UNFINISHED_MARKER);
+        Files.write(unfinished, HexFormat.of().parseHex(MARKER_HEADER));
+        Files.writeString(
+                unfinished, MARKER_TEXT, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        crashPoint.run();
+        rename(unfinished, directory.resolve(MARKER));
+    }
+
+    private Path store(int shard) {
+        return directory.resolve(SHARDS, Integer.toString(shard), STORE);
+    }
+
+    private Path unfinishedStore() {
+        return store(0).resolveSibling(STORE + ".adopting");
+    }
+
+    private List<String> shardNames() throws IOException {
+        return list(directory.resolve(SHARDS)).stream()
+                .filter(name -> !name.startsWith("."))
+                .toList();
+    }
+
+    private static List<String> storeFiles(Path store) throws IOException {
+        return list(store).stream()
+                .filter(name -> STORE_FILE.matcher(name).matches() && !name.equals(MARKER))
+                .toList();
+    }
+
+    /** Returns the sorted names in a directory, or none if it does not exist. */
+    private static List<String> list(Path path) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /** Creates a directory and its missing parents durably. */
+    private void create(Path path) throws IOException {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(path)) {
+            create(parent);
+            Files.createDirectory(path);
+            sync(parent);
+            crashPoint.run();
+        }
+    }
+
+    /** Renames within a directory, durably, and after the moves into what is renamed. */
+    private void rename(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            sync(from);
+            sync(directory);
+        }
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        crashPoint.run();
+        sync(to.resolveSibling("."));
+    }
+
+    private static void sync(Path path) throws IOException {
+        // Windows cannot open a directory, and journals its changes itself.
+        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    private static FileChannel open(Path lock) throws IOException {
+        return FileChannel.open(
+                lock,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (String name : list(path)) {
+                deleteTree(path.resolve(name));
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    private UncheckedIOException failure(IOException e) {
+        return new UncheckedIOException(
+                "cannot prepare the node's directory " + directory + ": " + e, e);
+    }
+}
