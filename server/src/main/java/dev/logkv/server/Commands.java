@@ -3,6 +3,7 @@ package dev.logkv.server;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.control.ClientCommands;
 import dev.logkv.server.control.ClientListCommands;
+import dev.logkv.server.control.ClusterCommands;
 import dev.logkv.server.control.CommandTableCommands;
 import dev.logkv.server.control.ConfigCommands;
 import dev.logkv.server.control.ConnectionCommands;
@@ -42,6 +43,7 @@ final class Commands {
         ConfigCommands.declare(executor, node);
         InfoCommand.declare(executor, node);
         ServerCommands.declare(executor);
+        ClusterCommands.declare(executor);
 
         DatabaseCommands.declare(table);
         KeyCommands.declare(table);

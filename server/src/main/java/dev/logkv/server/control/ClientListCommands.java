@@ -194,6 +194,7 @@ public final class ClientListCommands {
                         + (tracker != null && tracker.isRedirectBroken() ? "R" : "")
                         + (tracker != null && tracker.mode() == Tracker.Mode.BCAST ? "B" : "")
                         + (executor.watches().isDirty(client, now) ? "d" : "")
+                        + (client.isReadOnly() ? "r" : "")
                         + (client.isNoEvict() ? "e" : "");
         return flags.isEmpty() ? "N" : flags;
     }

@@ -5,9 +5,11 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.NotificationClasses;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Cluster;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -63,6 +65,7 @@ public final class ConfigCommands {
         if (call.count() % 2 != 0) {
             throw CommandException.syntax();
         }
+        Cluster cluster = executor.cluster();
         var seen = new HashSet<Setting>();
         for (int i = 2; i < call.count(); i += 2) {
             String name = Text.excerpt(call.argument(i));
@@ -76,15 +79,35 @@ public final class ConfigCommands {
             if (!seen.add(setting)) {
                 throw refused(name, "duplicate parameter");
             }
+            String value = Text.of(call.argument(i + 1));
             String previous = setting.getter().get();
             try {
-                setting.setter().accept(Text.of(call.argument(i + 1)));
+                if (cluster != null && setting.names().contains(Settings.NOTIFICATIONS)) {
+                    replicate(call, cluster, value);
+                    return;
+                }
+                setting.setter().accept(value);
             } catch (IllegalArgumentException e) {
                 throw refused(name, String.valueOf(e.getMessage()));
             }
             executor.dispatcher().onUndo(() -> setting.setter().accept(previous));
         }
         call.reply().ok();
+    }
+
+    /** A replicated change cannot be undone, so it cannot be atomic together with others. */
+    private void replicate(Call call, Cluster cluster, String value) {
+        if (call.count() > 4) {
+            throw new IllegalArgumentException("in a cluster, set it with a command of its own");
+        }
+        NotificationClasses classes = Settings.parseNotifications(value);
+        executor.dispatcher()
+                .replyLater(
+                        () -> cluster.configure(Settings.NOTIFICATIONS, classes.setting()),
+                        (reply, _) -> {
+                            executor.pubSub().setNotifications(classes);
+                            reply.ok();
+                        });
     }
 
     private static CommandException refused(String name, String reason) {

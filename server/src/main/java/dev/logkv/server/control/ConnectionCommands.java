@@ -89,7 +89,8 @@ public final class ConnectionCommands {
         reply.integer(version);
         reply.bulk("id");
         reply.integer(client.id());
-        List.of("mode", "standalone", "role", "master", "modules").forEach(reply::bulk);
+        String role = Replication.of(executor).master() == null ? "master" : "replica";
+        List.of("mode", Replication.mode(executor), "role", role, "modules").forEach(reply::bulk);
         reply.array(0);
     }
 

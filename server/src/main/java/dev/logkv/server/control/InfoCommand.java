@@ -1,5 +1,6 @@
 package dev.logkv.server.control;
 
+import dev.logkv.LogKV;
 import dev.logkv.Stats;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,28 +33,6 @@ import java.util.stream.Stream;
 public final class InfoCommand {
 
     private record Section(String title, boolean isDefault, BiConsumer<Call, Report> writer) {}
-
-    /** The text of the reply. */
-    private record Report(StringBuilder text) {
-        void add(String field, Object value) {
-            text.append(field).append(':').append(value).append("\r\n");
-        }
-
-        void add(Enum<?> field, long value) {
-            add(field.name().toLowerCase(Locale.ROOT), value);
-        }
-
-        void addBytes(String field, long bytes) {
-            add(field, bytes);
-            int exponent = (63 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
-            add(
-                    field + "_human",
-                    exponent == 0
-                            ? bytes + "B"
-                            : decimal((double) bytes / (1L << (10 * exponent)))
-                                    + "BKMGTPE".charAt(exponent));
-        }
-    }
 
     private static final int RUN_ID_BYTES = 20;
 
@@ -75,9 +55,9 @@ public final class InfoCommand {
                     new Section("CPU", true, (_, report) -> cpu(report)),
                     new Section("Commandstats", false, (_, report) -> commands(report)),
                     new Section("Errorstats", true, (_, report) -> errors(report)),
-                    new Section("Cluster", true, (_, report) -> report.add("cluster_enabled", 0)),
+                    new Section("Cluster", true, (_, report) -> cluster(report)),
                     new Section("Store", true, (_, report) -> store(report)),
-                    new Section("Keyspace", true, InfoCommand::keyspace));
+                    new Section("Keyspace", true, this::keyspace));
 
     private InfoCommand(Executor executor, Node node) {
         this.executor = executor;
@@ -117,7 +97,7 @@ public final class InfoCommand {
         Duration uptime = Duration.ofNanos(System.nanoTime() - startNanos);
         report.add("redis_version", ConnectionCommands.REDIS_VERSION);
         report.add("logkv_version", version());
-        report.add("redis_mode", "standalone");
+        report.add("redis_mode", Replication.mode(executor));
         report.add(
                 "os",
                 Stream.of("os.name", "os.version", "os.arch")
@@ -181,10 +161,12 @@ public final class InfoCommand {
         report.add("tracking_total_prefixes", executor.tracking().prefixCount());
     }
 
-    private static void replication(Report report) {
-        report.add("role", "master");
-        report.add("connected_slaves", 0);
-        report.add("master_repl_offset", 0);
+    private void replication(Report report) {
+        Replication.of(executor).writeInfo(report);
+    }
+
+    private void cluster(Report report) {
+        report.add("cluster_enabled", executor.cluster() == null ? 0 : 1);
     }
 
     /** Java reports only the sum of the two times, so they come from Linux's {@code /proc}. */
@@ -193,8 +175,8 @@ public final class InfoCommand {
             String status =
                     Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
             String[] afterName = status.substring(status.lastIndexOf(')') + 2).split(" ");
-            report.add("used_cpu_sys", decimal(Long.parseLong(afterName[12]) / TICKS_PER_SECOND));
-            report.add("used_cpu_user", decimal(Long.parseLong(afterName[11]) / TICKS_PER_SECOND));
+            report.addDecimal("used_cpu_sys", Long.parseLong(afterName[12]) / TICKS_PER_SECOND);
+            report.addDecimal("used_cpu_user", Long.parseLong(afterName[11]) / TICKS_PER_SECOND);
         } catch (IOException _) {
             // On other systems the section is empty.
         }
@@ -226,39 +208,51 @@ public final class InfoCommand {
                 .forEach((code, count) -> report.add("errorstat_" + code, "count=" + count));
     }
 
+    /** A node reports the sums over its replicas, except for the headroom: they share a disk. */
     private void store(Report report) {
-        if (node.store() == null) {
+        List<LogKV> stores = Stores.of(node.store(), executor);
+        List<Stats> all = stores.stream().map(LogKV::stats).toList();
+        BiConsumer<String, ToLongFunction<Stats>> sum =
+                (field, value) -> report.add(field, all.stream().mapToLong(value).sum());
+        sum.accept("store_read_only", stats -> stats.readOnlyReason().isPresent() ? 1 : 0);
+        sum.accept("store_corrupt_files", stats -> stats.corruptFiles().size());
+        sum.accept("store_sequence", Stats::sequence);
+        sum.accept("store_buckets", Stats::buckets);
+        sum.accept("store_disk_bytes", Stats::diskBytes);
+        sum.accept("store_log_bytes", Stats::logBytes);
+        sum.accept("store_table_bytes", stats -> stats.tree().bytes());
+        report.add(
+                "store_headroom_bytes",
+                stores.stream().mapToLong(LogKV::headroomBytes).min().orElse(0));
+        sum.accept("store_unsynced_bytes", Stats::unsyncedBytes);
+        sum.accept("store_syncs", Stats::syncs);
+        sum.accept("store_flushes", stats -> stats.tree().flushes());
+        sum.accept("store_compaction_steps", stats -> stats.tree().mergeSteps());
+        double appended = 0;
+        double written = 0;
+        for (Stats stats : all) {
+            appended += stats.tree().appendedBytes();
+            written += stats.tree().appendedBytes() * stats.tree().writeAmplification();
+        }
+        report.addDecimal("store_write_amplification", appended == 0 ? 0 : written / appended);
+    }
+
+    private void keyspace(Call call, Report report) {
+        if (executor.cluster() != null) {
+            database(report, 0, executor.replicas().stream().map(Executor::counts).toList());
             return;
         }
-        Stats stats = node.store().stats();
-        report.add("store_read_only", stats.readOnlyReason().isPresent() ? 1 : 0);
-        report.add("store_corrupt_files", stats.corruptFiles().size());
-        report.add("store_sequence", stats.sequence());
-        report.add("store_buckets", stats.buckets());
-        report.add("store_disk_bytes", stats.diskBytes());
-        report.add("store_log_bytes", stats.logBytes());
-        report.add("store_table_bytes", stats.tree().bytes());
-        report.add("store_headroom_bytes", node.store().headroomBytes());
-        report.add("store_unsynced_bytes", stats.unsyncedBytes());
-        report.add("store_syncs", stats.syncs());
-        report.add("store_flushes", stats.tree().flushes());
-        report.add("store_compaction_steps", stats.tree().mergeSteps());
-        report.add("store_write_amplification", decimal(stats.tree().writeAmplification()));
+        for (int index = 0; index < Keyspace.DATABASES; index++) {
+            database(report, index, List.of(call.keyspace().database(index).counts()));
+        }
     }
 
     /** The average time to live is not estimated, which Redis also reports as 0. */
-    private static void keyspace(Call call, Report report) {
-        for (int index = 0; index < Keyspace.DATABASES; index++) {
-            Database.Counts counts = call.keyspace().database(index).counts();
-            if (counts.keys() > 0) {
-                report.add(
-                        "db" + index,
-                        "keys=" + counts.keys() + ",expires=" + counts.expiring() + ",avg_ttl=0");
-            }
+    private static void database(Report report, int index, List<Database.Counts> parts) {
+        long keys = parts.stream().mapToLong(Database.Counts::keys).sum();
+        long expiring = parts.stream().mapToLong(Database.Counts::expiring).sum();
+        if (keys > 0) {
+            report.add("db" + index, "keys=" + keys + ",expires=" + expiring + ",avg_ttl=0");
         }
-    }
-
-    private static String decimal(double value) {
-        return String.format(Locale.ROOT, "%.2f", value);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** The slow log, the time, and the answers of a server without replicas, cluster or functions. */
+/** The slow log, the time, the role in replication, and the answer to a flush of functions. */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
@@ -31,13 +31,9 @@ public final class ServerCommands {
                     call.reply().ok();
                 });
         group.node("time", 1, "", ServerCommands::time);
-        group.node("role", 1, "", ServerCommands::role);
-        group.node("wait", 3, "numreplicas timeout", ServerCommands::waitForReplicas);
+        group.node("role", 1, "", call -> Replication.of(executor).writeRole(call.reply()));
+        group.node("wait", 3, "numreplicas timeout", call -> waitForReplicas(call, executor));
         group.node("function|flush", -2, "[ASYNC | SYNC]", ServerCommands::flushFunctions);
-        group.node("cluster", -2, "subcommand [argument ...]", ServerCommands::refuseCluster);
-        for (String name : List.of("asking", "readonly", "readwrite")) {
-            group.node(name, 1, "", ServerCommands::refuseCluster);
-        }
     }
 
     private static void slowEntries(Call call, SlowLog slowLog) {
@@ -74,18 +70,11 @@ public final class ServerCommands {
         call.reply().bulk(Long.toString(call.now() % 1000 * 1000));
     }
 
-    private static void role(Call call) {
-        call.reply().array(3);
-        call.reply().bulk("master");
-        call.reply().integer(0);
-        call.reply().array(0);
-    }
-
-    /** No replica can ever connect, so this does not wait for the timeout. */
-    private static void waitForReplicas(Call call) {
+    /** A write is replicated before it is acknowledged, so this never waits. */
+    private static void waitForReplicas(Call call, Executor executor) {
         call.integer(1);
         ClientCommands.timeoutMillis(call, 2);
-        call.reply().integer(0);
+        call.reply().integer(Replication.guaranteedReplicas(executor));
     }
 
     private static void flushFunctions(Call call) {
@@ -96,9 +85,5 @@ public final class ServerCommands {
             throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
         }
         call.reply().ok();
-    }
-
-    private static void refuseCluster(Call call) {
-        throw new CommandException("ERR This instance has cluster support disabled");
     }
 }

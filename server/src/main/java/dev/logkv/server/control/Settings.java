@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** The table of all parameters of {@code CONFIG}. Changes last until the server stops. */
 final class Settings {
+    /** The only parameter that a cluster replicates and stores. */
+    static final String NOTIFICATIONS = "notify-keyspace-events";
+
     private static final String IMMUTABLE = "can't set immutable config";
     private static final String NO_EVICTION = "the data is on disk, and keys are never evicted";
 
@@ -23,9 +26,22 @@ final class Settings {
     private Settings() {}
 
     static List<Setting> of(Executor executor, Node node) {
-        return Stream.of(adjustable(executor), fixed(node), encodingThresholds())
+        return Stream.of(
+                        adjustable(executor),
+                        fixed(node, executor.cluster() != null),
+                        encodingThresholds())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** Throws {@link IllegalArgumentException} for an invalid value. */
+    static NotificationClasses parseNotifications(String text) {
+        NotificationClasses classes = NotificationClasses.parse(text);
+        if (classes == null) {
+            throw new IllegalArgumentException(
+                    "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+        }
+        return classes;
     }
 
     private static List<Setting> adjustable(Executor executor) {
@@ -75,21 +91,20 @@ final class Settings {
 
     private static Setting notifications(PubSub pubSub) {
         return new Setting(
-                List.of("notify-keyspace-events"),
+                List.of(NOTIFICATIONS),
                 () -> pubSub.notifications().setting(),
-                text -> {
-                    NotificationClasses classes = NotificationClasses.parse(text);
-                    if (classes == null) {
-                        throw new IllegalArgumentException(
-                                "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
-                    }
-                    pubSub.setNotifications(classes);
-                });
+                text -> pubSub.setNotifications(parseNotifications(text)));
     }
 
-    private static List<Setting> fixed(Node node) {
+    private static List<Setting> fixed(Node node, boolean isCluster) {
         return List.of(
-                Setting.fixed("databases", () -> Integer.toString(Keyspace.DATABASES), IMMUTABLE),
+                Setting.fixed(
+                        "databases",
+                        () -> Integer.toString(isCluster ? 1 : Keyspace.DATABASES),
+                        IMMUTABLE),
+                Setting.fixed("cluster-enabled", () -> isCluster ? "yes" : "no", IMMUTABLE),
+                Setting.fixed(
+                        "cluster-require-full-coverage", () -> "no", "shards fail independently"),
                 Setting.fixed(
                         "port", () -> Integer.toString(node.address().get().getPort()), IMMUTABLE),
                 Setting.fixed(
@@ -100,8 +115,13 @@ final class Settings {
                         "appendonly", () -> "yes", "the write-ahead log cannot be turned off"),
                 Setting.fixed(
                         "appendfsync",
-                        () -> node.durability() == Durability.SYNC ? "always" : "everysec",
-                        "it is chosen at startup, with --sync"),
+                        () ->
+                                isCluster || node.durability() == Durability.SYNC
+                                        ? "always"
+                                        : "everysec",
+                        isCluster
+                                ? "a cluster fsyncs every write"
+                                : "it is chosen at startup, with --sync"),
                 Setting.fixed("save", () -> "", "there are no RDB snapshots; use logkv backup"),
                 Setting.memory(
                         "maxmemory", 0, Long.MAX_VALUE, () -> 0, Settings::requireNoMemoryLimit),

@@ -2,9 +2,18 @@ package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
+import dev.logkv.server.spi.Topology;
+import dev.logkv.server.spi.Topology.Shard;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether the server is healthy, without waiting for its event loop. Thread-safe. */
 final class Health {
@@ -15,13 +24,21 @@ final class Health {
     /** An event loop that has not beaten for this long is stuck. */
     private static final long STUCK_SECONDS = 5;
 
-    private final LogKV store;
+    private static final Pattern SHARD = Pattern.compile("shard=(\\d{1,5})");
+
+    private final Supplier<List<LogKV>> stores;
+    private final Supplier<@Nullable Topology> topology;
     private final LongSupplier nanos;
     private volatile long beatNanos;
     private volatile boolean stopping;
 
-    Health(LogKV store, LongSupplier nanos) {
-        this.store = store;
+    /** Creates the checks. The topology is null for a standalone server. */
+    Health(
+            Supplier<List<LogKV>> stores,
+            Supplier<@Nullable Topology> topology,
+            LongSupplier nanos) {
+        this.stores = stores;
+        this.topology = topology;
         this.nanos = nanos;
         beatNanos = nanos.getAsLong();
     }
@@ -35,8 +52,9 @@ final class Health {
     }
 
     /**
-     * A full disk and corrupt files are reported with status 200: the server still serves reads and
-     * deletes, and a restart would fix neither.
+     * Checks that this server works. A full disk, corrupt files and shards without a leader are
+     * reported with status 200: the server still serves other requests, and a restart would fix
+     * none.
      */
     Page check() {
         if (stopping) {
@@ -46,18 +64,71 @@ final class Health {
         if (silentSeconds >= STUCK_SECONDS) {
             return unavailable("the event loop has been stuck for " + silentSeconds + " seconds");
         }
-        Stats stats = store.stats();
-        if (stats.readOnlyReason().isPresent()) {
-            return unavailable("the store is read-only: " + stats.readOnlyReason().get());
+        boolean isFull = false;
+        int corruptFiles = 0;
+        for (LogKV store : stores.get()) {
+            try {
+                Stats stats = store.stats();
+                if (stats.readOnlyReason().isPresent()) {
+                    return unavailable("the store is read-only: " + stats.readOnlyReason().get());
+                }
+                isFull |= store.headroomBytes() == 0;
+                corruptFiles += stats.corruptFiles().size();
+            } catch (IllegalStateException closed) {
+                if (topology.get() == null) {
+                    throw closed; // only a replica's store is closed while the server runs
+                }
+            }
         }
         var text = new StringBuilder("ok");
-        if (store.headroomBytes() == 0) {
+        if (isFull) {
             text.append("; the disk is full, so only reads and deletes work");
         }
-        if (!stats.corruptFiles().isEmpty()) {
-            text.append("; corrupt files: ").append(stats.corruptFiles().size());
+        if (corruptFiles > 0) {
+            text.append("; corrupt files: ").append(corruptFiles);
+        }
+        Topology current = topology.get();
+        String leaderless =
+                current == null ? "" : indexes(current.shards(), shard -> shard.leader() == null);
+        if (!leaderless.isEmpty()) {
+            text.append("; shards without a leader: ").append(leaderless);
         }
         return Page.text(HttpResponseStatus.OK, text.toString());
+    }
+
+    /**
+     * Checks that this server works and leads. A standalone server leads its only shard.
+     *
+     * @param query {@code shard=N}, or empty for all shards
+     */
+    Page checkLeader(String query) {
+        Topology current = topology.get();
+        int count = current == null ? 1 : current.shards().size();
+        Matcher selected = SHARD.matcher(query);
+        int index = selected.matches() ? Integer.parseInt(selected.group(1)) : count;
+        if (!query.isEmpty() && index >= count) {
+            return Page.text(
+                    HttpResponseStatus.BAD_REQUEST,
+                    "the only parameter is shard, from 0 to " + (count - 1));
+        }
+        Page health = check();
+        if (current == null || !health.status().equals(HttpResponseStatus.OK)) {
+            return health;
+        }
+        String others =
+                indexes(
+                        query.isEmpty() ? current.shards() : List.of(current.shards().get(index)),
+                        shard -> !current.self().equals(shard.leader()));
+        return others.isEmpty()
+                ? health
+                : unavailable("shards that this node does not lead: " + others);
+    }
+
+    private static String indexes(List<Shard> shards, Predicate<Shard> filter) {
+        return shards.stream()
+                .filter(filter)
+                .map(shard -> Integer.toString(shard.index()))
+                .collect(Collectors.joining(", "));
     }
 
     private static Page unavailable(String reason) {

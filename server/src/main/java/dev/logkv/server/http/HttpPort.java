@@ -1,10 +1,12 @@
 package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.control.Stores;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
+import dev.logkv.server.spi.Cluster;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -13,11 +15,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP server. It has its own event loop, so it answers while the executor's is stuck. */
@@ -30,11 +31,14 @@ public final class HttpPort implements AutoCloseable {
     /** Has room for the longest password in Base64. */
     private static final int HEADER_BYTES_MAX = 32 << 10;
 
-    private final LogKV store;
+    private final @Nullable LogKV store;
     private final Executor executor;
     private final Access access;
     private final Health health;
-    private final Map<String, Supplier<Page>> pages;
+
+    /** By path. A page is a function of the query. */
+    private final Map<String, Function<String, Page>> pages;
+
     private final EventLoop loop = EventLoops.start("logkv-http");
     private final Listener listener;
 
@@ -44,6 +48,7 @@ public final class HttpPort implements AutoCloseable {
     /**
      * Binds an address.
      *
+     * @param store null for a node of a cluster
      * @throws UncheckedIOException if that fails
      */
     public HttpPort(
@@ -52,11 +57,23 @@ public final class HttpPort implements AutoCloseable {
             Access access,
             @Nullable LogKV store,
             Executor executor) {
-        this.store = Objects.requireNonNull(store);
+        this.store = store;
         this.executor = executor;
         this.access = access;
-        health = new Health(this.store, System::nanoTime);
-        pages = Map.of("/health", health::check, "/metrics", this::scrape);
+        Cluster cluster = executor.cluster();
+        health =
+                new Health(
+                        () -> Stores.of(store, executor),
+                        () -> cluster == null ? null : cluster.topology(),
+                        System::nanoTime);
+        pages =
+                Map.of(
+                        "/health",
+                        _ -> health.check(),
+                        "/health/leader",
+                        health::checkLeader,
+                        "/metrics",
+                        _ -> scrape());
         try {
             listener = new Listener(loop, address, tls, () -> CONNECTIONS_MAX, this::accept);
         } catch (RuntimeException | Error e) {
@@ -105,15 +122,16 @@ public final class HttpPort implements AutoCloseable {
         if (refusal != null) {
             return refusal;
         }
-        String path = request.uri().split("\\?", 2)[0];
-        Supplier<Page> page = pages.get(path);
+        String[] parts = request.uri().split("\\?", 2);
+        String path = parts[0];
+        Function<String, Page> page = pages.get(path);
         if (page == null) {
             return Page.text(
                     HttpResponseStatus.NOT_FOUND,
                     "the pages are " + String.join(", ", new TreeSet<>(pages.keySet())));
         }
         try {
-            return page.get();
+            return page.apply(parts.length == 2 ? parts[1] : "");
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.WARNING, "cannot serve " + path, e);
             return Page.text(HttpResponseStatus.INTERNAL_SERVER_ERROR, e.toString());

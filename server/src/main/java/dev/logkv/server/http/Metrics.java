@@ -1,12 +1,12 @@
 package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
-import dev.logkv.micrometer.LogKVMetrics;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Statistics;
 import dev.logkv.server.executor.Statistics.CommandCounter;
 import dev.logkv.server.executor.Statistics.Counter;
+import dev.logkv.server.spi.Cluster;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
@@ -22,8 +22,9 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
-/** The metrics of the server, its store and the JVM, for Prometheus. Not thread-safe. */
+/** The metrics of the server, its stores and the JVM, for Prometheus. Not thread-safe. */
 final class Metrics implements AutoCloseable {
     private static final String PREFIX = "logkv.server.";
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -32,15 +33,17 @@ final class Metrics implements AutoCloseable {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final Set<String> registered = new HashSet<>();
-    private final LogKVMetrics storeMetrics;
+    private final @Nullable StoreMetrics storeMetrics;
+    private final @Nullable ClusterMetrics clusterMetrics;
     private final Executor executor;
     private final Statistics statistics;
 
-    Metrics(LogKV store, Executor executor) {
+    Metrics(@Nullable LogKV store, Executor executor) {
         this.executor = executor;
         statistics = executor.statistics();
-        storeMetrics = new LogKVMetrics(store, "server");
-        storeMetrics.bindTo(registry);
+        Cluster cluster = executor.cluster();
+        storeMetrics = store == null ? null : new StoreMetrics(registry, store, Tags.empty());
+        clusterMetrics = cluster == null ? null : new ClusterMetrics(registry, cluster);
         collections.bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
@@ -60,13 +63,12 @@ final class Metrics implements AutoCloseable {
                     .description(help(lowerCase(gauge)))
                     .register(registry);
         }
-        Gauge.builder(PREFIX + "headroom", store, LogKV::headroomBytes)
-                .baseUnit("bytes")
-                .description("Bytes that can be written before the disk is full")
-                .register(registry);
     }
 
     Page scrape() {
+        if (clusterMetrics != null) {
+            clusterMetrics.update(executor.replicas());
+        }
         // Series of commands and errors appear on first use; most of them would always be zero.
         for (Command command : executor.commands().all()) {
             if (isUsed(command) && registered.add("command " + command.name())) {
@@ -87,7 +89,12 @@ final class Metrics implements AutoCloseable {
 
     @Override
     public void close() {
-        storeMetrics.close();
+        if (storeMetrics != null) {
+            storeMetrics.close();
+        }
+        if (clusterMetrics != null) {
+            clusterMetrics.close();
+        }
         collections.close();
         registry.close();
     }

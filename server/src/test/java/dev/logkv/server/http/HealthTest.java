@@ -18,6 +18,7 @@ import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ class HealthTest {
     @Test
     void check_withoutBeats_failsUntilTheNextOne() {
         try (LogKV store = LogKV.inMemory()) {
-            var health = new Health(store, nanos::get);
+            var health = health(store);
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(4));
             assertThat(text(health)).isEqualTo("200 ok");
 
@@ -62,7 +63,7 @@ class HealthTest {
             assertThatThrownBy(() -> store.put(new byte[1], new byte[1], Durability.SYNC))
                     .isInstanceOf(LogKVException.class);
 
-            assertThat(text(new Health(store, nanos::get)))
+            assertThat(text(health(store)))
                     .isEqualTo(
                             "503 the store is read-only: "
                                     + store.stats().readOnlyReason().orElseThrow());
@@ -74,7 +75,7 @@ class HealthTest {
         LogKV.open(temp).close();
         long floor = 2 * Files.getFileStore(temp).getTotalSpace();
         try (LogKV store = LogKV.open(temp, Options.builder().freeSpaceFloor(floor).build())) {
-            assertThat(text(new Health(store, nanos::get)))
+            assertThat(text(health(store)))
                     .isEqualTo("200 ok; the disk is full, so only reads and deletes work");
         }
     }
@@ -88,6 +89,10 @@ class HealthTest {
         channel.runScheduledPendingTasks();
 
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    private Health health(LogKV store) {
+        return new Health(() -> List.of(store), () -> null, nanos::get);
     }
 
     private static String text(Health health) {

@@ -72,7 +72,9 @@ class HttpPortTest {
 
     @Test
     void otherRequests_getTheirStatus() throws IOException {
-        assertThat(get("/")).startsWith("HTTP/1.1 404").contains("/health, /metrics");
+        assertThat(get("/"))
+                .startsWith("HTTP/1.1 404")
+                .contains("/health, /health/leader, /metrics");
         assertThat(exchange("POST /health HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"))
                 .startsWith("HTTP/1.1 405")
                 .contains("allow: GET, HEAD");

@@ -1,0 +1,114 @@
+package dev.logkv.server.control;
+
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.Topology.Member;
+import dev.logkv.server.spi.Topology.Role;
+import dev.logkv.server.spi.Topology.Shard;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server's place in Redis's model of replication, as {@link Roles} defines it.
+ *
+ * @param master null if the server is a master
+ * @param isLinked whether a replica follows its master
+ */
+record Replication(
+        @Nullable NodeAddress master, boolean isLinked, long offset, List<Follower> replicas) {
+    private static final Replication STANDALONE = new Replication(null, false, 0, List.of());
+
+    record Follower(NodeAddress address, long offset) {}
+
+    static Replication of(Executor executor) {
+        Cluster cluster = executor.cluster();
+        if (cluster == null) {
+            return STANDALONE;
+        }
+        var roles = new Roles(cluster.topology());
+        Member self = roles.self();
+        Member master = roles.masterOf(self);
+        return new Replication(
+                master == null ? null : master.address(),
+                master != null && master.isReachable() && roles.isOnline(self),
+                roles.offset(self),
+                roles.replicasOf(self).stream()
+                        .filter(roles::isOnline)
+                        .map(member -> new Follower(member.address(), roles.offset(member)))
+                        .toList());
+    }
+
+    /** Returns how many replicas besides the leader have an acknowledged write, in any shard. */
+    static long guaranteedReplicas(Executor executor) {
+        Cluster cluster = executor.cluster();
+        return cluster == null
+                ? 0
+                : cluster.topology().shards().stream()
+                        .mapToLong(Replication::guaranteedReplicas)
+                        .min()
+                        .orElse(0);
+    }
+
+    /** Returns the mode that {@code HELLO} and {@code INFO} report. */
+    static String mode(Executor executor) {
+        return executor.cluster() == null ? "standalone" : "cluster";
+    }
+
+    /** Writes the reply to {@code ROLE}. */
+    void writeRole(ReplyBuffer reply) {
+        if (master != null) {
+            reply.array(5);
+            reply.bulk("slave");
+            reply.bulk(master.host());
+            reply.integer(master.port());
+            reply.bulk(isLinked ? "connected" : "connect");
+            reply.integer(offset);
+            return;
+        }
+        reply.array(3);
+        reply.bulk("master");
+        reply.integer(offset);
+        reply.array(replicas.size());
+        for (Follower replica : replicas) {
+            reply.array(3);
+            reply.bulk(replica.address().host());
+            reply.bulk(Integer.toString(replica.address().port()));
+            reply.bulk(Long.toString(replica.offset()));
+        }
+    }
+
+    /** Writes the section of {@code INFO}. */
+    void writeInfo(Report report) {
+        report.add("role", master == null ? "master" : "slave");
+        if (master != null) {
+            report.add("master_host", master.host());
+            report.add("master_port", master.port());
+            report.add("master_link_status", isLinked ? "up" : "down");
+            report.add("slave_repl_offset", offset);
+        }
+        report.add("connected_slaves", replicas.size());
+        for (int i = 0; i < replicas.size(); i++) {
+            Follower replica = replicas.get(i);
+            report.add(
+                    "slave" + i,
+                    String.format(
+                            Locale.ROOT,
+                            "ip=%s,port=%d,state=online,offset=%d,lag=0",
+                            replica.address().host(),
+                            replica.address().port(),
+                            replica.offset()));
+        }
+        report.add("master_repl_offset", offset);
+    }
+
+    /** A replica that is down may or may not vote, so it is not counted. */
+    private static long guaranteedReplicas(Shard shard) {
+        return shard.copies().stream()
+                        .filter(copy -> copy.role() == Role.LEADER || copy.role() == Role.FOLLOWER)
+                        .count()
+                / 2;
+    }
+}

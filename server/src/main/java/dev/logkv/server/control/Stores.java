@@ -1,0 +1,23 @@
+package dev.logkv.server.control;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.spi.Replica;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The stores of a server: its only one, or those of a node's replicas. */
+public final class Stores {
+    private Stores() {}
+
+    /**
+     * Returns the current stores. Outside the event loop, a replica's may be closed at any time.
+     *
+     * @param standalone null for a node of a cluster
+     */
+    public static List<LogKV> of(@Nullable LogKV standalone, Executor executor) {
+        return standalone == null
+                ? executor.replicas().stream().map(Replica::store).toList()
+                : List.of(standalone);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.logkv.server.http;
+
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Topology;
+import dev.logkv.server.spi.Topology.Member;
+import dev.logkv.server.spi.Topology.Shard;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The meters of a node's view of its cluster, and of its replicas. Not thread-safe. */
+final class ClusterMetrics implements AutoCloseable {
+    private final MeterRegistry registry;
+    private final Cluster cluster;
+    private final Map<Replica, StoreMetrics> bound = new HashMap<>();
+
+    ClusterMetrics(MeterRegistry registry, Cluster cluster) {
+        this.registry = registry;
+        this.cluster = cluster;
+        count("members", "Nodes of the cluster", topology -> topology.members().stream());
+        count(
+                "reachable.members",
+                "Nodes that have reported recently, including this one",
+                topology -> topology.members().stream().filter(Member::isReachable));
+        count("shards", "Shards of the cluster", topology -> topology.shards().stream());
+        count(
+                "leaderless.shards",
+                "Shards for which this node knows no leader",
+                topology -> topology.shards().stream().map(Shard::leader).filter(Objects::isNull));
+        count(
+                "unsettled.shards",
+                "Shards whose replicas or leader are not where they are assigned",
+                topology -> topology.shards().stream().filter(shard -> !shard.isSettled()));
+    }
+
+    /** Makes the replicas' meters those of the given ones. */
+    void update(List<Replica> replicas) {
+        bound.forEach(
+                (replica, metrics) -> {
+                    if (!replicas.contains(replica)) {
+                        metrics.close();
+                    }
+                });
+        bound.keySet().retainAll(replicas);
+        for (Replica replica : replicas) {
+            try {
+                bound.computeIfAbsent(replica, _ -> StoreMetrics.of(registry, replica, cluster));
+            } catch (IllegalStateException _) {
+                // It was just detached, and its store is closed.
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        update(List.of());
+    }
+
+    private void count(String name, String description, Function<Topology, Stream<?>> items) {
+        Gauge.builder("logkv.cluster." + name, () -> items.apply(cluster.topology()).count())
+                .description(description)
+                .register(registry);
+    }
+}
