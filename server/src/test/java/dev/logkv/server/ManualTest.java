@@ -2,13 +2,12 @@ package dev.logkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.LogKV;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
-import dev.logkv.server.storage.StoreCommitter;
+import dev.logkv.server.testing.FakeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,17 +108,10 @@ class ManualTest {
 
     private static List<Command> allCommands() {
         ServerOptions options = ServerOptions.defaults();
-        try (LogKV store = LogKV.inMemory();
+        try (var cluster = new FakeCluster(1);
                 ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor()) {
-            var executor =
-                    new Executor(
-                            store,
-                            new StoreCommitter(store, options.durability()),
-                            loop,
-                            options.clock(),
-                            options.limits(),
-                            null);
-            Commands.declare(executor, new Node(store, options.durability(), options::address));
+            var executor = new Executor(cluster, loop, options.clock(), options.limits(), null);
+            Commands.declare(executor, new Node(null, options.durability(), options::address));
             return executor.commands().all();
         }
     }

@@ -65,6 +65,7 @@ class HttpPortTest {
     @Test
     void head_hasTheLengthButNoBody() throws IOException {
         assertThat(get("/health")).startsWith("HTTP/1.1 200").endsWith("\r\n\r\nok\n");
+        assertThat(get("/health/leader?shard=0")).startsWith("HTTP/1.1 200");
         assertThat(exchange("HEAD /health HTTP/1.0\r\n\r\n"))
                 .contains("content-length: 3")
                 .endsWith("\r\n\r\n");
