@@ -15,7 +15,7 @@ final class CommandDescriptions {
     private CommandDescriptions() {}
 
     static void writeInfo(ReplyBuffer reply, Command command) {
-        KeyPositions keys = command.redisKeys();
+        KeyPositions keys = command.keys();
         reply.array(10);
         reply.bulk(command.name());
         reply.integer(command.arity());
@@ -93,12 +93,12 @@ final class CommandDescriptions {
         addIf(flags, command.group() == Group.PUBSUB, "pubsub");
         addIf(flags, command.has(Flag.BLOCKING), "blocking");
         addIf(flags, command.has(Flag.NO_AUTH), "no_auth");
-        addIf(flags, command.redisKeys().areMovable(), "movablekeys");
+        addIf(flags, command.keys().areMovable(), "movablekeys");
         return flags;
     }
 
     private static void writeKeySpecifications(ReplyBuffer reply, Command command) {
-        KeyPositions keys = command.redisKeys();
+        KeyPositions keys = command.keys();
         reply.set((keys.first() > 0 ? 1 : 0) + (keys.countIndex() > 0 ? 1 : 0));
         if (keys.first() > 0) {
             beginKeySpecification(reply, command, keys.first());

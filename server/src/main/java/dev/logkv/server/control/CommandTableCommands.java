@@ -103,7 +103,7 @@ public final class CommandTableCommands {
         } catch (CommandException _) {
             throw new CommandException("ERR Invalid command specified");
         }
-        if (command.redisKeys().equals(KeyPositions.NONE)) {
+        if (command.keys().equals(KeyPositions.NONE)) {
             throw new CommandException("ERR The command has no key arguments");
         }
         try {
@@ -111,7 +111,7 @@ public final class CommandTableCommands {
         } catch (CommandException _) {
             throw new CommandException("ERR Invalid number of arguments specified for command");
         }
-        List<byte[]> keys = command.redisKeys().keysOf(request);
+        List<byte[]> keys = command.keys().keysOf(request);
         call.reply().array(keys.size());
         for (byte[] key : keys) {
             if (withFlags) {

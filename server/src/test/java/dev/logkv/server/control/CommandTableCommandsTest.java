@@ -32,9 +32,8 @@ class CommandTableCommandsTest {
         assertThat(server.run("COMMAND INFO lmpop"))
                 .contains("[+write, +movablekeys], :0, :0, :0", "keynum");
         assertThat(server.run("COMMAND INFO config|get")).startsWith("[[config|get, :-3, ");
-        server.expect(
-                "COMMAND INFO kv.get",
-                "[[kv.get, :3, [+readonly], :0, :0, :0, [+@read], [], [], []]]");
+        assertThat(server.run("COMMAND INFO kv.get"))
+                .startsWith("[[kv.get, :3, [+readonly], :1, :1, :1, [+@read], ");
     }
 
     @Test
@@ -71,7 +70,8 @@ class CommandTableCommandsTest {
         server.expect(
                 "COMMAND GETKEYS GET a b",
                 "-ERR Invalid number of arguments specified for command");
-        server.expect("COMMAND GETKEYS KV.GET bucket key", "-ERR The command has no key arguments");
+        server.expect("COMMAND GETKEYS KV.GET bucket key", "[bucket]");
+        server.expect("COMMAND GETKEYS ECHO text", "-ERR The command has no key arguments");
         server.expect("COMMAND GETKEYS NOSUCH a", "-ERR Invalid command specified");
     }
 }
