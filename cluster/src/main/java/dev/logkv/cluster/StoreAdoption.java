@@ -94,6 +94,7 @@ final class StoreAdoption {
 
     int found(int shards, Consumer<LogKV> preparer) {
         try {
+            checkNotNested();
             if (!storeFiles(directory).isEmpty()) {
                 adoptStore(shards, preparer);
             }
@@ -120,6 +121,7 @@ final class StoreAdoption {
                                 + " contains data, but a joining node gets all its data from the cluster."
                                 + " Use an empty directory, or found a cluster from this one with --cluster-init");
             }
+            checkNotNested();
             checkNotForeign();
             mark();
         } catch (IOException e) {
@@ -196,8 +198,12 @@ final class StoreAdoption {
     }
 
     private static boolean hasKeys(LogKV store) {
-        return store.bucketNames().stream()
-                .anyMatch(name -> !name.equals(SERVER_STATE) && store.bucket(name).first() != null);
+        return store.first() != null
+                || store.bucketNames().stream()
+                        .anyMatch(
+                                name ->
+                                        !name.equals(SERVER_STATE)
+                                                && store.bucket(name).first() != null);
     }
 
     /** Creates all stores atomically, so that a missing shard always means missing data. */
@@ -212,6 +218,17 @@ final class StoreAdoption {
         }
         rename(unfinished, directory.resolve(SHARDS));
         return shards;
+    }
+
+    private void checkNotNested() throws IOException {
+        Path path = Files.exists(directory) ? directory.toRealPath() : directory.toAbsolutePath();
+        for (; path.getParent() != null; path = path.getParent()) {
+            if (path.endsWith(SHARDS) && Files.exists(path.resolveSibling(MARKER))) {
+                throw new IllegalStateException(
+                        "%s is inside the directory of the cluster node %s"
+                                .formatted(directory, path.getParent()));
+            }
+        }
     }
 
     private void checkNotForeign() throws IOException {

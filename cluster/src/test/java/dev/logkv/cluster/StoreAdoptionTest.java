@@ -94,6 +94,13 @@ class StoreAdoptionTest {
     }
 
     @Test
+    void found_storeOfAnotherNode_isRefused() {
+        StoreAdoption.forFounding(root, 1, ACCEPT);
+
+        assertRefused(store(root, 0), 0, "is inside the directory of the cluster node");
+    }
+
+    @Test
     void foundAndJoin_foreignFile_areRefused() throws IOException {
         Files.writeString(root.resolve("thesis.tex"), "");
 

@@ -5,6 +5,7 @@ import dev.logkv.Repair;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Output;
@@ -66,6 +67,7 @@ public final class RepairCommand implements Callable<Integer> {
         }
         // After an interrupted in-place repair, the directory may not exist.
         Path damaged = inPlace ? store.directory() : store.existingDirectory();
+        NodeLayout.checkWritable(made == null ? damaged : made);
         Repair repair =
                 ProgressTask.of(
                         context.streams(),

@@ -3,7 +3,9 @@ package dev.logkv.cli.backup;
 import dev.logkv.Backup;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Output;
@@ -13,6 +15,7 @@ import dev.logkv.cli.option.SizeConverter;
 import dev.logkv.cli.option.StoreDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +38,9 @@ import picocli.CommandLine.ParentCommand;
                     + " skips what it already copied.",
             "With --follow, the command copies new writes about once a second until"
                     + " Ctrl-C. The store can then be restored to any point in time, even if"
-                    + " its disk is lost."
+                    + " its disk is lost.",
+            "If DIR is a cluster node's directory, every shard on that node is backed up:"
+                    + " into REPOSITORY/shards/N, unless there is only shard 0."
         },
         footer = {
             "",
@@ -105,6 +110,38 @@ public final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage("--follow already retains the log; omit --keep-log");
         }
         Path directory = store.existingDirectory();
+        return NodeLayout.isNode(directory) ? backUpNode(directory) : backUp(directory, repository);
+    }
+
+    /**
+     * Backs up each shard into a repository of its own. A single shard 0 continues the backups of
+     * the store that founded the cluster.
+     */
+    private int backUpNode(Path node) {
+        List<Integer> shards =
+                NodeLayout.shards(node).stream()
+                        .filter(shard -> DiskStores.holdsStore(NodeLayout.store(node, shard)))
+                        .toList();
+        if (shards.isEmpty()) {
+            throw CommandFailure.unusable("the cluster node in " + node + " holds no shard");
+        }
+        if (shards.equals(List.of(0)) && NodeLayout.shards(repository).isEmpty()) {
+            return backUp(NodeLayout.store(node, 0), repository);
+        }
+        if (follow) {
+            throw CommandFailure.usage(
+                    "--follow takes one shard, such as 'logkv backup %s %s --follow'"
+                            .formatted(
+                                    NodeLayout.store(node, shards.getFirst()),
+                                    NodeLayout.shard(repository, shards.getFirst())));
+        }
+        for (int shard : shards) {
+            backUp(NodeLayout.store(node, shard), NodeLayout.shard(repository, shard));
+        }
+        return ExitCodes.OK;
+    }
+
+    private int backUp(Path directory, Path repository) {
         Backup backup = adopt ? Backup.in(repository).adopting() : Backup.in(repository);
         if (follow) {
             return new ContinuousBackup(context.streams(), backup, repository)

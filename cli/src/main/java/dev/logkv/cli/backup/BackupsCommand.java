@@ -3,6 +3,7 @@ package dev.logkv.cli.backup;
 import dev.logkv.Backup;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Output;
@@ -47,12 +48,29 @@ public final class BackupsCommand implements Callable<Integer> {
     @Option(names = "--verify", description = "Read and verify all files.")
     private boolean verify;
 
-    @Option(names = "--json", description = "Print the result as one JSON object.")
+    @Option(
+            names = "--json",
+            description = "Print the result as one JSON object; one per shard for a cluster node.")
     private boolean json;
 
     @Override
     public Integer call() {
-        Backup backup = Backup.in(repository);
+        List<Integer> shards = NodeLayout.shards(repository);
+        if (shards.isEmpty()) {
+            return list(repository);
+        }
+        int exitCode = ExitCodes.OK;
+        for (int shard : shards) {
+            if (!json) {
+                context.streams().out().line("shard " + shard);
+            }
+            exitCode = Math.max(exitCode, list(NodeLayout.shard(repository, shard)));
+        }
+        return exitCode;
+    }
+
+    private int list(Path directory) {
+        Backup backup = Backup.in(directory);
         Backup.Listing listing = backup.list();
         Backup.Verified verified =
                 verify

@@ -3,6 +3,7 @@ package dev.logkv.cli.backup;
 import dev.logkv.Checkpoint;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.option.QuietArgument;
@@ -39,6 +40,7 @@ public final class CheckpointCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        NodeLayout.checkWritable(target);
         try (Stores.Session session = store.openToRead()) {
             Checkpoint made = session.db().checkpoint(target);
             if (!quiet.isSet()) {

@@ -5,13 +5,16 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Backup;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.TimeConverter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,9 @@ import picocli.CommandLine.ParentCommand;
                     + " exist on several timelines. An ambiguous time, for example after a"
                     + " clock error, is refused.",
             "To roll a store back, stop the program that uses it, restore into a new"
-                    + " directory, and replace the old directory with it."
+                    + " directory, and replace the old directory with it.",
+            "The backups of a cluster node's shards are restored to TARGET/shards/N/store."
+                    + " 'logkv serve TARGET --cluster-init' then founds a new cluster."
         },
         footer = {
             "",
@@ -97,22 +102,63 @@ public final class RestoreCommand implements Callable<Integer> {
         if (line != null && (moment == null || moment.backup != null)) {
             throw CommandFailure.usage("--line needs --until or --sequence");
         }
+        List<Integer> shards = NodeLayout.shards(repository);
+        if (shards.isEmpty()) {
+            restore(repository, target);
+        } else {
+            restoreShards(shards);
+        }
+        return ExitCodes.OK;
+    }
+
+    /** Skips the shards that the target has, from an interrupted run or another node's backups. */
+    private void restoreShards(List<Integer> shards) {
+        if (line != null || (moment != null && moment.time == null)) {
+            throw CommandFailure.usage(
+                    "each shard has its own numbers; restore one, such as 'logkv restore %s %s'"
+                            .formatted(
+                                    NodeLayout.shard(repository, shards.getFirst()),
+                                    NodeLayout.store(target, shards.getFirst())));
+        }
+        List<Integer> kept =
+                shards.stream()
+                        .filter(
+                                shard ->
+                                        DiskStores.holdsFinishedStore(
+                                                NodeLayout.store(target, shard)))
+                        .toList();
+        if (kept.equals(shards) || DiskStores.holdsStore(target)) {
+            throw CommandFailure.usage(
+                    target + " is not empty; restore into a new or empty directory");
+        }
+        if (!kept.isEmpty()) {
+            context.streams()
+                    .say("%s already has shards %s, which are kept".formatted(target, kept));
+        }
+        for (int shard : shards) {
+            if (!kept.contains(shard)) {
+                restore(NodeLayout.shard(repository, shard), NodeLayout.store(target, shard));
+            }
+        }
+    }
+
+    private void restore(Path source, Path store) {
+        NodeLayout.checkWritable(store);
         Backup.Restored restored =
                 ProgressTask.of(
                         context.streams(),
                         "restore",
-                        progress -> restore(Backup.in(repository).withProgress(progress)));
+                        progress -> restore(Backup.in(source).withProgress(progress), store));
         if (!quiet.isSet()) {
             context.streams().out().line(words(restored));
         }
         context.streams().out().flush();
-        Backup.Listing listing = Backup.in(repository).list();
+        Backup.Listing listing = Backup.in(source).list();
         if (moment == null) {
             BackupText.warning(listing).ifPresent(context.streams()::say);
         } else if (line == null && moment.sequence != null) {
             tellOtherLines(listing, restored, moment.sequence);
         }
-        return ExitCodes.OK;
     }
 
     private static String words(Backup.Restored restored) {
@@ -155,17 +201,17 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Backup.Restored restore(Backup all) {
+    private Backup.Restored restore(Backup all, Path store) {
         Backup backup = line == null ? all : all.inLine(line);
         if (moment == null) {
-            return backup.restore(target);
+            return backup.restore(store);
         }
         if (moment.time != null) {
-            return backup.restoreUntil(target, moment.time);
+            return backup.restoreUntil(store, moment.time);
         }
         if (moment.sequence != null) {
-            return backup.restoreUntil(target, moment.sequence);
+            return backup.restoreUntil(store, moment.sequence);
         }
-        return backup.restore(target, requireNonNull(moment.backup));
+        return backup.restore(store, requireNonNull(moment.backup));
     }
 }

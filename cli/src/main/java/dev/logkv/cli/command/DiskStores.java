@@ -43,6 +43,7 @@ public final class DiskStores implements Stores {
     @Override
     public Session open(Path directory) {
         checkIsNoFile(directory);
+        NodeLayout.checkWritable(directory);
         return new Opened(
                 LogKV.open(directory, options.compression(compression(directory)).build()));
     }
@@ -145,6 +146,11 @@ public final class DiskStores implements Stores {
     /** Returns whether a directory has any file of a store. The engine reports missing ones. */
     public static boolean holdsStore(Path directory) {
         return fileNames(directory).stream().anyMatch(EngineTools::isStoreFile);
+    }
+
+    /** Returns whether a directory has a store whose creation or restore has finished. */
+    public static boolean holdsFinishedStore(Path directory) {
+        return fileNames(directory).stream().anyMatch(EngineTools::isManifest);
     }
 
     private static List<String> fileNames(Path directory) {

@@ -6,9 +6,12 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.version.ManifestFiles;
+import dev.logkv.engine.version.NodeMarker;
 import dev.logkv.engine.version.OtherDatabase;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +27,16 @@ public final class EngineTools {
     /** Returns whether a file name is that of a segment, table, manifest or hold. */
     public static boolean isStoreFile(String name) {
         return StoreFileKind.ofName(name).isPresent();
+    }
+
+    /** Returns whether a file name is that of a manifest, which a new store gets last. */
+    public static boolean isManifest(String name) {
+        return ManifestFiles.number(name).isPresent();
+    }
+
+    /** Returns whether a directory is a cluster node's. */
+    public static boolean isNodeDirectory(Path directory) {
+        return Files.exists(directory.resolve(ManifestFiles.name(NodeMarker.NUMBER)));
     }
 
     /**
