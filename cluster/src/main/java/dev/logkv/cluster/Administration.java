@@ -1,0 +1,162 @@
+package dev.logkv.cluster;
+
+import dev.logkv.server.spi.NodeAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the placement. Any node accepts a request, and passes it to the leader of shard 0, which
+ * commits the next version. The methods block. Thread-safe.
+ */
+final class Administration {
+    /** How long a request waits for shard 0 to elect a leader. */
+    private static final Duration PATIENCE = Duration.ofSeconds(8);
+
+    private final NodeContext node;
+
+    Administration(NodeContext node) {
+        this.node = node;
+    }
+
+    void start() {
+        node.network().serve(PeerNetwork.Method.JOIN, this::join);
+        serve(
+                PeerNetwork.Method.REMOVE,
+                (request, planner, _) -> planner.remove(request.getString()));
+        serve(
+                PeerNetwork.Method.CONFIGURE,
+                (request, planner, _) ->
+                        planner.configure(request.getString(), request.getString()));
+        serve(
+                PeerNetwork.Method.REBALANCE,
+                (_, planner, reply) ->
+                        reply.putString(Objects.requireNonNullElse(planner.rebalance(), "")));
+    }
+
+    /** Asks a member to admit a node. Returns the placement that has it. */
+    static Placement requestJoin(
+            PeerNetwork network, String member, String id, NodeAddress address) {
+        return Placement.decode(
+                network.call(
+                                member,
+                                PeerNetwork.Method.JOIN,
+                                joinRequest(id, address, Encoder.VERSION, false))
+                        .getBytes());
+    }
+
+    void remove(String id) {
+        ask(PeerNetwork.Method.REMOVE, node.request().putString(id));
+    }
+
+    void configure(String name, String value) {
+        ask(PeerNetwork.Method.CONFIGURE, node.request().putString(name).putString(value));
+    }
+
+    Optional<String> rebalance() {
+        return Optional.of(ask(PeerNetwork.Method.REBALANCE, node.request()).getString())
+                .filter(move -> !move.isEmpty());
+    }
+
+    /** Drops the leaving members that no shard counts on, if this node leads shard 0. */
+    void forgetLeavers() {
+        Placement placement = node.placement();
+        for (Placement.Member member : placement.members()) {
+            if (member.isLeaving()
+                    && leaderOfShard0() != null
+                    && hasNoVote(member.id(), placement)) {
+                change(planner -> planner.forget(member.id()));
+            }
+        }
+    }
+
+    private boolean hasNoVote(String id, Placement placement) {
+        return IntStream.range(0, placement.replicas().size())
+                .mapToObj(shard -> Optional.ofNullable(node.reports().leader(shard)))
+                .allMatch(
+                        leader ->
+                                leader.isPresent()
+                                        && leader.get().copy().configuration().excludes(id));
+    }
+
+    private static Encoder joinRequest(
+            String id, NodeAddress address, int formatMax, boolean isForwarded) {
+        return new Encoder()
+                .putString(id)
+                .putAddress(address)
+                .putByte(formatMax)
+                .putBoolean(isForwarded);
+    }
+
+    private void join(Decoder request, Encoder reply) {
+        String id = request.getString();
+        NodeAddress address = request.getAddress();
+        int formatMax = request.getByte();
+        if (request.getBoolean()) {
+            change(planner -> planner.join(id, address));
+        } else {
+            ask(PeerNetwork.Method.JOIN, joinRequest(id, address, formatMax, true));
+        }
+        reply.putBytes(node.placement().encode());
+    }
+
+    private interface Change {
+        void plan(Decoder request, Planner planner, Encoder reply);
+    }
+
+    /** The reply ends with the placement, so that the asking node knows it at once. */
+    private void serve(PeerNetwork.Method method, Change change) {
+        node.serve(
+                method,
+                (request, reply) -> {
+                    var result = new Encoder();
+                    change(planner -> change.plan(request, planner, result));
+                    reply.putBytes(node.placement().encode()).putBytes(result.toBytes());
+                });
+    }
+
+    /** Sends a request to the leader of shard 0, which may be this node. Returns its result. */
+    private Decoder ask(PeerNetwork.Method method, Encoder request) {
+        Decoder reply =
+                RetryException.retry(
+                        PATIENCE,
+                        () -> {
+                            Reports.Leader leader = node.reports().leader(0);
+                            Placement.Member member =
+                                    leader == null ? null : node.placement().member(leader.id());
+                            if (member == null) {
+                                throw noLeader();
+                            }
+                            return node.network()
+                                    .call(member.address().forNodes(), method, request);
+                        });
+        node.adopt(Placement.decode(reply.getBytes()));
+        return method == PeerNetwork.Method.JOIN ? reply : new Decoder(reply.getBytes(), "a reply");
+    }
+
+    /** Commits a change. Without one, a barrier proves that the placement was the current one. */
+    private synchronized void change(Consumer<Planner> change) {
+        ShardReplica replica = leaderOfShard0();
+        if (replica == null || !node.reports().isComplete(node.placement())) {
+            throw noLeader();
+        }
+        Placement current = Objects.requireNonNull(ReplicaStore.placement(replica.store()));
+        var planner = new Planner(current, node.reports()::isReachable);
+        change.accept(planner);
+        Placement next = planner.result();
+        replica.commitAndWait(next.equals(current) ? new Entry.Barrier() : new Entry.Place(next));
+        node.adopt(next);
+    }
+
+    private @Nullable ShardReplica leaderOfShard0() {
+        ShardReplica replica = node.replica(0);
+        return replica != null && replica.leads() ? replica : null;
+    }
+
+    private static RetryException noLeader() {
+        return new RetryException("shard 0, which stores the cluster's placement, has no leader");
+    }
+}

@@ -1,0 +1,76 @@
+package dev.logkv.cluster;
+
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Compares this node's clock with those of the others. Their readings are extrapolated with the
+ * monotonic clock, so a jump of this node's clock is noticed at once. Thread-safe.
+ */
+final class Clocks {
+    /** Clocks that differ by at most this much agree. */
+    static final long TOLERANCE_MILLIS = 2_000;
+
+    private final InstantSource clock;
+    private final LongSupplier nanos;
+
+    /** For each reachable node, its clock minus the monotonic one. */
+    private final Map<String, Long> bases = new ConcurrentHashMap<>();
+
+    /** The same difference for this node's clock, when it last agreed with the majority. */
+    private volatile long agreedBase;
+
+    Clocks(InstantSource clock, LongSupplier nanos) {
+        this.clock = clock;
+        this.nanos = nanos;
+        agreedBase = baseOf(clock.millis());
+    }
+
+    long millis() {
+        return clock.millis();
+    }
+
+    /** Records a reading that another node has just taken. */
+    void add(String id, long millis) {
+        bases.put(id, baseOf(millis));
+    }
+
+    void retain(Predicate<String> isReachable) {
+        bases.keySet().removeIf(isReachable.negate());
+    }
+
+    /** Returns how far a node's clock is ahead of this one's, or 0 if that is unknown. */
+    long offsetMillis(String id) {
+        Long base = bases.get(id);
+        return base == null ? 0 : base - baseOf(clock.millis());
+    }
+
+    /**
+     * Returns whether a current reading of this node's clock agrees with most clocks. In a tie it
+     * does, unless this clock has jumped.
+     *
+     * @param isAlone whether to trust the reading if no other clock is known
+     */
+    boolean agrees(long millis, boolean isAlone) {
+        if (bases.isEmpty()) {
+            return isAlone;
+        }
+        long own = baseOf(millis);
+        int votes = 1;
+        for (long base : bases.values()) {
+            votes += Math.abs(base - own) <= TOLERANCE_MILLIS ? 1 : -1;
+        }
+        if (votes > 0) {
+            agreedBase = own;
+        }
+        return votes >= 0 && Math.abs(agreedBase - own) <= TOLERANCE_MILLIS;
+    }
+
+    private long baseOf(long millis) {
+        return millis - TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
+    }
+}

@@ -1,0 +1,328 @@
+package dev.logkv.cluster;
+
+import dev.logkv.LogKVException;
+import dev.logkv.Stats;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings this node's replica of one shard into the state that the placement asks for, on a thread
+ * of its own. Whatever is wrong with a store, the remedy is the same: it is replaced by a snapshot
+ * from another replica, and the group is restarted on that. Thread-safe.
+ */
+final class LocalShard {
+    private static final long STEP_MILLIS = 100;
+    private static final long RETRY_MILLIS = 500;
+    private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private record Running(ShardReplica replica, Leadership leadership, LogRetention retention) {}
+
+    private final NodeContext node;
+    private final ShardId shard;
+    private final RaftDirectory raft;
+    private final Path storePath;
+    private final Path incoming;
+
+    /** Shared by the node's shards, so that it copies one snapshot at a time. */
+    private final Semaphore fetches;
+
+    private final Problems problems = new Problems();
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Thread thread;
+
+    private volatile @Nullable Running running;
+    private volatile @Nullable SnapshotFetch fetch;
+
+    /** Why the replica needs a snapshot; null if it does not. */
+    private volatile @Nullable String defect;
+
+    private volatile long storeBytes;
+    private volatile long headroomBytes = Long.MAX_VALUE;
+    private long measuredNanos = System.nanoTime() - MEASURE_NANOS;
+    private int attempts;
+
+    LocalShard(NodeContext node, ShardId shard, Semaphore fetches) {
+        this.node = node;
+        this.shard = shard;
+        this.fetches = fetches;
+        raft = node.directory().raft(shard);
+        storePath = node.directory().store(shard.index());
+        incoming = storePath.resolveSibling("incoming");
+        thread =
+                Thread.ofPlatform()
+                        .name("logkv-shard-" + shard.index())
+                        .daemon()
+                        .unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Returns whether the replica has been closed or deleted. */
+    boolean hasEnded() {
+        return thread.getState() == Thread.State.TERMINATED;
+    }
+
+    void beginClose() {
+        closing.countDown();
+    }
+
+    boolean awaitClose(Duration timeout) throws InterruptedException {
+        return thread.join(timeout);
+    }
+
+    @Nullable ShardReplica replica() {
+        Running current = running;
+        return current == null ? null : current.replica();
+    }
+
+    /** Returns the headroom of the store, or {@link Long#MAX_VALUE} if none is open. */
+    long headroomBytes() {
+        return headroomBytes;
+    }
+
+    Report.Copy report(long nodeMillis) {
+        ShardReplica replica = replica();
+        SnapshotFetch copying = fetch;
+        boolean serves = replica != null && replica.serves(nodeMillis);
+        return new Report.Copy(
+                shard.index(),
+                replica != null && defect == null,
+                serves,
+                replica == null ? 0 : replica.term(),
+                copying != null
+                        ? copying.index()
+                        : replica == null ? -1 : replica.replicaStore().applied().index(),
+                replica == null ? Report.Configuration.UNKNOWN : replica.configuration(),
+                replica != null && serves ? replica.lags() : Map.of(),
+                copying == null ? storeBytes : copying.receivedBytes(),
+                copying == null ? 0 : copying.totalBytes());
+    }
+
+    private void run() {
+        try {
+            try {
+                DurableFiles.deleteTree(incoming);
+                while (!mayDelete() && !closing.await(step(), TimeUnit.MILLISECONDS)) {
+                    // Each step says when the next is due.
+                }
+            } finally {
+                stop();
+            }
+            if (!isClosing()) {
+                DurableFiles.deleteTree(node.directory().shard(shard.index()));
+                Problems.info(shard + ": deleted this node's replica, which has moved");
+            }
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            node.fail(shard + " has failed", e);
+        }
+    }
+
+    /** Does what is due, and returns the milliseconds until the next step. */
+    private long step() throws IOException {
+        Running current = running;
+        try {
+            if (current == null && defect == null) {
+                open();
+            } else if (current == null) {
+                replaceStore(raft.exists() ? raft.indexMin() : -1);
+            } else if (!current.replica().division().getInfo().isAlive()) {
+                stop(); // Ratis closes a group when it learns that it was removed
+                return RETRY_MILLIS;
+            } else {
+                maintain(current);
+            }
+            return STEP_MILLIS;
+        } catch (RetryException e) {
+            if (!isClosing()) {
+                problems.warn(shard + ": " + e.getMessage());
+            }
+            return RETRY_MILLIS;
+        }
+    }
+
+    private void open() throws IOException {
+        if (!raft.exists()) {
+            defect = "this node has no replica";
+            return;
+        }
+        try {
+            ReplicaStore store = ReplicaStore.open(storePath, shard, node.storeOptions());
+            try {
+                raft.alignWith(store);
+                ShardReplica replica = ShardReplica.start(node, store, raft);
+                running =
+                        new Running(
+                                replica,
+                                new Leadership(node, replica),
+                                new LogRetention(node, replica, raft));
+                node.observer().attach(replica);
+                node.changed();
+            } catch (IOException | RuntimeException e) {
+                throw new IOException(
+                        "cannot start from "
+                                + raft.root()
+                                + ": "
+                                + Problems.rootMessage(e)
+                                + ". If these files are corrupt and the other replicas run, delete that directory; the shard is then copied again");
+            } finally {
+                if (running == null) {
+                    store.close();
+                }
+            }
+        } catch (UnusableException e) {
+            setDefect(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void maintain(Running current) throws IOException {
+        ShardReplica replica = current.replica();
+        if (System.nanoTime() - measuredNanos >= MEASURE_NANOS) {
+            measuredNanos = System.nanoTime();
+            Stats stats = replica.store().stats();
+            storeBytes = stats.diskBytes();
+            headroomBytes = replica.store().headroomBytes();
+            if (stats.readOnlyReason().isPresent()) {
+                throw new IOException("the store is read-only: " + stats.readOnlyReason().get());
+            }
+            if (!stats.corruptFiles().isEmpty()) {
+                setDefect("the store has corrupt files");
+            }
+        }
+        if (replica.machine().needsSnapshot()) {
+            setDefect("the leader's log no longer has the entries that this replica needs");
+        }
+        current.leadership().step(defect != null);
+        if (defect != null && !replica.leads()) {
+            replaceStore(
+                    Math.max(
+                            replica.replicaStore().applied().index(),
+                            replica.machine().neededIndex()));
+        } else {
+            current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
+        }
+    }
+
+    private void setDefect(String reason) {
+        if (defect == null) {
+            defect = reason;
+            Problems.LOG.log(
+                    Level.WARNING, shard + " needs a snapshot from another replica: " + reason);
+        }
+    }
+
+    /** The old store is kept until the new one is complete, and the group runs until then. */
+    private void replaceStore(long indexMin) throws IOException {
+        Placement.Member source = chooseSource();
+        if (source == null || !fetches.tryAcquire()) {
+            return;
+        }
+        var copying = new SnapshotFetch(node, source, () -> isClosing() || mayDelete());
+        fetch = copying;
+        try {
+            try {
+                copying.run(shard.index(), raft.exists(), indexMin, incoming);
+            } catch (IOException | IllegalStateException | LogKVException e) {
+                attempts++;
+                DurableFiles.deleteTree(incoming);
+                throw new RetryException(
+                        "cannot get a snapshot from " + source + " yet: " + e.getMessage());
+            }
+            stop();
+            DurableFiles.deleteTree(storePath);
+            DurableFiles.move(incoming, storePath);
+            if (!raft.exists()) {
+                createRaftFiles();
+            }
+            Problems.info(
+                    String.format(
+                            Locale.ROOT,
+                            "%s: installed a snapshot of %,d bytes from %s",
+                            shard,
+                            copying.totalBytes(),
+                            source));
+            defect = null;
+            open();
+        } finally {
+            fetch = null;
+            fetches.release();
+        }
+    }
+
+    private void createRaftFiles() throws IOException {
+        try (ReplicaStore store = ReplicaStore.open(storePath, shard, node.storeOptions())) {
+            raft.create(Objects.requireNonNull(store.configuration()));
+        } catch (UnusableException e) {
+            throw new RetryException("the snapshot is unusable: " + e.getMessage());
+        }
+    }
+
+    /** Any replica can replace a store, but only the leader knows whether this node has a vote. */
+    private Placement.@Nullable Member chooseSource() {
+        Placement placement = node.placement();
+        Reports.Leader leader = node.reports().leader(shard.index());
+        var sources = new ArrayList<Placement.Member>();
+        for (Placement.Member member : placement.members()) {
+            Report.Copy copy = node.reports().copy(member.id(), shard.index());
+            if (leader != null && leader.id().equals(member.id())) {
+                sources.addFirst(member);
+            } else if (copy != null && copy.isRunning() && raft.exists()) {
+                sources.add(member);
+            }
+        }
+        sources.removeIf(member -> member.id().equals(node.id()));
+        return sources.isEmpty() || !(isAssigned() || raft.exists())
+                ? null
+                : sources.get(attempts % sources.size());
+    }
+
+    private boolean isAssigned() {
+        return node.placement().replicas().get(shard.index()).contains(node.id());
+    }
+
+    private boolean mayDelete() {
+        Reports.Leader leader = isAssigned() ? null : node.reports().leader(shard.index());
+        ShardReplica replica = replica();
+        return leader != null
+                && leader.copy().configuration().excludes(node.id())
+                && (replica == null
+                        || replica.configuration().index()
+                                <= leader.copy().configuration().index());
+    }
+
+    private boolean isClosing() {
+        return closing.getCount() == 0;
+    }
+
+    private void stop() throws IOException {
+        ShardReplica replica = replica();
+        if (replica == null) {
+            return;
+        }
+        running = null;
+        headroomBytes = Long.MAX_VALUE;
+        try (ReplicaStore _ = replica.replicaStore()) {
+            replica.stop();
+            CompletableFuture<?> detached =
+                    isClosing()
+                            ? CompletableFuture.completedFuture(true)
+                            : node.observer().detach(replica);
+            while (!detached.isDone() && !isClosing()) {
+                RetryException.pause();
+            }
+        }
+        node.changed();
+    }
+}

@@ -1,0 +1,214 @@
+package dev.logkv.cluster;
+
+import dev.logkv.server.spi.NodeSettings;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests between nodes that are not Raft's. They are a second gRPC service on the Raft port,
+ * and so share its mutual TLS. Thread-safe.
+ */
+final class PeerNetwork implements Closeable {
+    private static final String SERVICE = "logkv.Cluster";
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+    /** A kind of request. On the wire: never rename. */
+    enum Method {
+        REPORT(2),
+        PUBLISH(5),
+        JOIN(15),
+        REMOVE(15),
+        REBALANCE(15),
+        CONFIGURE(15),
+        OPEN_SNAPSHOT(60),
+        READ_SNAPSHOT(15),
+        CLOSE_SNAPSHOT(5);
+
+        private final long timeoutSeconds;
+
+        Method(long timeoutSeconds) {
+            this.timeoutSeconds = timeoutSeconds;
+        }
+    }
+
+    /** Serves a request. It may block, and refuses with an {@link IllegalStateException}. */
+    interface Handler {
+        void handle(Decoder request, Encoder reply) throws IOException;
+    }
+
+    private final @Nullable GrpcTlsConfig tls;
+    private final Map<Method, Handler> handlers = new ConcurrentHashMap<>();
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+    PeerNetwork(NodeSettings.@Nullable Credentials credentials) {
+        tls = credentials == null ? null : RaftSettings.tls(credentials);
+    }
+
+    @Nullable GrpcTlsConfig tls() {
+        return tls;
+    }
+
+    void serve(Method method, Handler handler) {
+        handlers.put(method, handler);
+    }
+
+    ServerServiceDefinition service() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(SERVICE);
+        for (Method method : Method.values()) {
+            service.addMethod(
+                    descriptor(method),
+                    ServerCalls.asyncUnaryCall((request, reply) -> answer(method, request, reply)));
+        }
+        return service.build();
+    }
+
+    /**
+     * Sends a request to a Raft address. The result fails with an {@link IllegalStateException},
+     * which is a {@link RetryException} unless the node has refused for good.
+     */
+    CompletableFuture<Decoder> send(String address, Method method, Encoder request) {
+        var result = new CompletableFuture<byte[]>();
+        ManagedChannel channel = channels.computeIfAbsent(address, this::connect);
+        ClientCalls.asyncUnaryCall(
+                channel.newCall(
+                        descriptor(method),
+                        CallOptions.DEFAULT.withDeadlineAfter(
+                                method.timeoutSeconds, TimeUnit.SECONDS)),
+                request.toBytes(),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(byte[] reply) {
+                        result.complete(reply);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        result.completeExceptionally(translate(channel, address, failure));
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        return result.thenApply(reply -> new Decoder(reply, "a reply from " + address));
+    }
+
+    /** Sends a request like {@link #send}, and waits for the reply. */
+    Decoder call(String address, Method method, Encoder request) {
+        try {
+            return send(address, method, request).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Closes the connections to all other addresses. */
+    void retain(Set<String> addresses) {
+        for (String address : List.copyOf(channels.keySet())) {
+            ManagedChannel channel = addresses.contains(address) ? null : channels.remove(address);
+            if (channel != null) {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    /** Fails the requests in progress. */
+    @Override
+    public void close() {
+        retain(Set.of());
+    }
+
+    private void answer(Method method, byte[] request, StreamObserver<byte[]> observer) {
+        var reply = new Encoder();
+        try {
+            Handler handler = handlers.get(method);
+            if (handler == null) {
+                throw new RetryException("the node is starting");
+            }
+            handler.handle(new Decoder(request, "a request from another node"), reply);
+        } catch (IOException | RuntimeException e) {
+            Status status =
+                    e instanceof RetryException ? Status.ABORTED : Status.FAILED_PRECONDITION;
+            observer.onError(status.withDescription(Problems.rootMessage(e)).asException());
+            return;
+        }
+        observer.onNext(reply.toBytes());
+        observer.onCompleted();
+    }
+
+    private static IllegalStateException translate(
+            ManagedChannel channel, String address, Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        String description = String.valueOf(status.getDescription());
+        return switch (status.getCode()) {
+            case FAILED_PRECONDITION -> new IllegalStateException(description);
+            case ABORTED -> new RetryException(description);
+            case DEADLINE_EXCEEDED -> {
+                channel.enterIdle(); // a new connection does not wait for TCP's retransmissions
+                yield new RetryException(address + " does not answer");
+            }
+            default -> {
+                channel.resetConnectBackoff();
+                yield new RetryException(
+                        "cannot reach " + address + ": " + Problems.rootMessage(failure));
+            }
+        };
+    }
+
+    private ManagedChannel connect(String address) {
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forTarget(
+                                "dns:///" + address.replace("[", "%5B").replace("]", "%5D"))
+                        .proxyDetector(_ -> null)
+                        .disableRetry()
+                        .maxInboundMessageSize(MESSAGE_BYTES_MAX);
+        return (tls == null
+                        ? builder.usePlaintext()
+                        : builder.sslContext(GrpcUtil.buildSslContextForClient(tls)))
+                .build();
+    }
+
+    private static MethodDescriptor<byte[], byte[]> descriptor(Method method) {
+        return MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(SERVICE + "/" + method.name())
+                .build();
+    }
+
+    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+        @Override
+        public InputStream stream(byte[] message) {
+            return new ByteArrayInputStream(message);
+        }
+
+        @Override
+        public byte[] parse(InputStream message) {
+            try {
+                return message.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

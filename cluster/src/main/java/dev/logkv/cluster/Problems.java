@@ -1,0 +1,37 @@
+package dev.logkv.cluster;
+
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** Logs a problem that is retried often, once a minute or when it changes. Thread-safe. */
+final class Problems {
+    static final System.Logger LOG = System.getLogger("dev.logkv.cluster");
+
+    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Map<String, Long> loggedNanos = new HashMap<>();
+
+    synchronized void warn(String message) {
+        long now = System.nanoTime();
+        loggedNanos.values().removeIf(then -> now - then >= REPEAT_NANOS);
+        if (loggedNanos.putIfAbsent(message, now) == null) {
+            LOG.log(Level.WARNING, message);
+        }
+    }
+
+    static void info(String message) {
+        LOG.log(Level.INFO, message);
+    }
+
+    /** Returns the message of the innermost cause. */
+    static String rootMessage(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return Objects.requireNonNullElse(root.getMessage(), root.toString());
+    }
+}

@@ -1,0 +1,127 @@
+package dev.logkv.cluster;
+
+import dev.logkv.LogKV;
+import dev.logkv.Verification;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/** Copies one checkpoint from another node, a chunk at a time. Any thread may read its progress. */
+final class SnapshotFetch {
+    private record RemoteFile(String name, long bytes) {}
+
+    private final NodeContext node;
+    private final String source;
+    private final BooleanSupplier isCancelled;
+    private volatile long index = -1;
+    private volatile long totalBytes;
+    private final AtomicLong receivedBytes = new AtomicLong();
+
+    SnapshotFetch(NodeContext node, Placement.Member source, BooleanSupplier isCancelled) {
+        this.node = node;
+        this.source = source.address().forNodes();
+        this.isCancelled = isCancelled;
+    }
+
+    /**
+     * Creates a directory with a durable and verified store.
+     *
+     * @param hasVote false if the replica has no Raft files, and so must not be a voter
+     * @param indexMin the lowest applied index that is useful
+     */
+    void run(int shard, boolean hasVote, long indexMin, Path target) throws IOException {
+        Decoder manifest =
+                node.network()
+                        .call(
+                                source,
+                                PeerNetwork.Method.OPEN_SNAPSHOT,
+                                node.request()
+                                        .putInt(shard)
+                                        .putString(node.id())
+                                        .putAddress(node.identity().address())
+                                        .putBoolean(hasVote)
+                                        .putLong(indexMin));
+        UUID session = manifest.getUuid();
+        try {
+            index = manifest.getLong();
+            List<RemoteFile> files =
+                    manifest.getAll(() -> new RemoteFile(manifest.getString(), manifest.getLong()));
+            totalBytes = files.stream().mapToLong(RemoteFile::bytes).sum();
+            DurableFiles.createDirectories(target);
+            checkSpace(target);
+            for (int i = 0; i < files.size(); i++) {
+                copy(session, i, files.get(i), target);
+            }
+            DurableFiles.sync(target);
+        } finally {
+            var _ =
+                    node.network()
+                            .send(
+                                    source,
+                                    PeerNetwork.Method.CLOSE_SNAPSHOT,
+                                    node.request().putUuid(session));
+        }
+        Verification verification = LogKV.verify(target, (_, _) -> checkCancelled());
+        if (!verification.isSound()) {
+            throw new RetryException(
+                    "the snapshot is corrupt: " + verification.problems().getFirst().message());
+        }
+    }
+
+    /** Returns a lower bound of the snapshot's applied index, or -1 before it is known. */
+    long index() {
+        return index;
+    }
+
+    long totalBytes() {
+        return totalBytes;
+    }
+
+    long receivedBytes() {
+        return receivedBytes.get();
+    }
+
+    /** The node's other replicas would stop if the snapshot filled the disk. */
+    private void checkSpace(Path target) throws IOException {
+        if (Files.getFileStore(target).getUsableSpace() < totalBytes + ShardReplica.RESERVE_BYTES) {
+            throw new RetryException("this node's disk has no room for it");
+        }
+    }
+
+    private void copy(UUID session, int number, RemoteFile file, Path target) throws IOException {
+        Path path = target.resolve(file.name()).normalize();
+        if (!target.normalize().equals(path.getParent())) {
+            throw new IllegalStateException("the snapshot has the unexpected file " + file.name());
+        }
+        try (OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW)) {
+            for (long offset = 0; offset < file.bytes(); offset += SnapshotSource.CHUNK_BYTES) {
+                checkCancelled();
+                byte[] chunk =
+                        node.network()
+                                .call(
+                                        source,
+                                        PeerNetwork.Method.READ_SNAPSHOT,
+                                        node.request()
+                                                .putUuid(session)
+                                                .putInt(number)
+                                                .putLong(offset))
+                                .getBytes();
+                out.write(chunk);
+                receivedBytes.addAndGet(chunk.length);
+            }
+        }
+        DurableFiles.sync(path);
+    }
+
+    private void checkCancelled() {
+        if (isCancelled.getAsBoolean()) {
+            throw new RetryException("it is no longer needed");
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package dev.logkv.cluster;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
+
+/**
+ * Lets other nodes read checkpoints of this node's stores. A checkpoint is made only when one is
+ * asked for, and consists mostly of hard links. Thread-safe.
+ */
+final class SnapshotSource {
+    static final int CHUNK_BYTES = 1 << 20;
+
+    /** A checkpoint that nobody reads for this long is deleted. */
+    private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private record Session(Path directory, List<Path> files, AtomicLong usedNanos) {}
+
+    private final NodeContext node;
+    private final Path root;
+    private final Map<UUID, Session> sessions = new ConcurrentHashMap<>();
+
+    SnapshotSource(NodeContext node) {
+        this.node = node;
+        root = node.directory().node().resolve("outgoing");
+    }
+
+    void start() throws IOException {
+        DurableFiles.deleteTree(root);
+        node.serve(PeerNetwork.Method.OPEN_SNAPSHOT, this::open);
+        node.serve(PeerNetwork.Method.READ_SNAPSHOT, this::read);
+        node.serve(PeerNetwork.Method.CLOSE_SNAPSHOT, (request, _) -> close(request.getUuid()));
+    }
+
+    void closeIdle() throws IOException {
+        for (Map.Entry<UUID, Session> session : sessions.entrySet()) {
+            if (System.nanoTime() - session.getValue().usedNanos().get() > IDLE_NANOS_MAX) {
+                close(session.getKey());
+            }
+        }
+    }
+
+    private void open(Decoder request, Encoder reply) throws IOException {
+        ShardReplica replica = node.replica(request.getInt());
+        var receiver = new Placement.Member(request.getString(), request.getAddress(), false);
+        boolean hasVote = request.getBoolean();
+        long indexMin = request.getLong();
+        if (replica == null || !replica.store().stats().corruptFiles().isEmpty()) {
+            throw new RetryException("it has no intact replica");
+        }
+        if (!hasVote) {
+            Voters.checkMayStartAfresh(node, replica, receiver.peer());
+        }
+        replica.replicaStore().sync();
+        long index = replica.replicaStore().synced().index();
+        if (index < Math.max(indexMin, 0)) {
+            throw new RetryException("its replica is behind");
+        }
+        UUID id = UUID.randomUUID();
+        Path directory = Files.createDirectories(root).resolve(id.toString());
+        replica.store().checkpoint(directory);
+        try (Stream<Path> paths = Files.walk(directory)) {
+            List<Path> files = paths.filter(Files::isRegularFile).toList();
+            sessions.put(id, new Session(directory, files, new AtomicLong(System.nanoTime())));
+            reply.putUuid(id)
+                    .putLong(index)
+                    .putAll(
+                            files,
+                            file ->
+                                    reply.putString(directory.relativize(file).toString())
+                                            .putLong(file.toFile().length()));
+        }
+    }
+
+    private void read(Decoder request, Encoder reply) throws IOException {
+        Session session = sessions.get(request.getUuid());
+        if (session == null) {
+            throw new RetryException("the snapshot has expired");
+        }
+        session.usedNanos().set(System.nanoTime());
+        try (var file = new RandomAccessFile(session.files().get(request.getInt()).toFile(), "r")) {
+            file.seek(request.getLong());
+            byte[] chunk =
+                    new byte[(int) Math.min(CHUNK_BYTES, file.length() - file.getFilePointer())];
+            file.readFully(chunk);
+            reply.putBytes(chunk);
+        }
+    }
+
+    private void close(UUID id) throws IOException {
+        Session session = sessions.remove(id);
+        if (session != null) {
+            FileUtils.deleteFully(session.directory());
+        }
+    }
+}

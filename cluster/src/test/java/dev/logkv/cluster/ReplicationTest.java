@@ -1,0 +1,258 @@
+package dev.logkv.cluster;
+
+import static dev.logkv.cluster.TestNode.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.NotCommittedException;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Write;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests one shard on three nodes. The tests share the cluster, and leave it healthy. */
+class ReplicationTest {
+    private static final int IMPORTED_KEYS = 1_000;
+
+    @TempDir static Path root;
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void foundFromAnExistingStore() {
+        try (LogKV store = LogKV.open(root.resolve("0"))) {
+            IntStream.range(0, IMPORTED_KEYS)
+                    .forEach(
+                            i ->
+                                    store.bucket(TestNode.BUCKET)
+                                            .put(bytes("old" + i), bytes("v" + i)));
+        }
+        cluster = new TestCluster(root, 0).grow(2);
+    }
+
+    @AfterAll
+    static void close() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void replicasAreEqual() {
+        cluster.awaitSettled();
+        cluster.assertConverges(0);
+    }
+
+    @Test
+    void join_clusterFoundedFromAStore_getsAllOfItsData() {
+        for (TestNode node : cluster.nodes) {
+            IntStream.range(0, IMPORTED_KEYS)
+                    .forEach(i -> assertThat(node.get(0, "old" + i)).isEqualTo(bytes("v" + i)));
+        }
+    }
+
+    @Test
+    void handOver_leader_passesTheLeadershipAndNeverTakesItBack() {
+        TestNode leader = cluster.put(0, "before", "handover");
+
+        leader.cluster().handOver();
+
+        assertThat(leader.replica(0).beginRound(leader.millis())).isNull();
+        assertThat(cluster.leader(0).get(0, "before")).isEqualTo(bytes("handover"));
+        leader.close();
+        leader.restart();
+    }
+
+    @Test
+    void commit_largestEffects_keepsTheLeader() {
+        TestNode leader = cluster.leader(0);
+        long term = leader.cluster().replica(0).term();
+        Effects largest =
+                TestNode.put(
+                        "k",
+                        new byte[(int) leader.replica(0).bytesMax() - Write.OVERHEAD_BYTES - 1],
+                        Write.NO_DEADLINE);
+
+        assertThat(largest.bytes()).isEqualTo(leader.replica(0).bytesMax());
+        assertThat(leader.tryCommit(0, largest)).isTrue();
+        assertThat(leader.cluster().replica(0).term()).isEqualTo(term);
+        cluster.put(0, "k", "small again");
+    }
+
+    @Test
+    void commit_withoutMajority_isUndecidedAndMayStillBeApplied() {
+        TestNode leader = cluster.leader(0);
+        List<TestNode> followers = cluster.followers(0);
+        Replica replica = leader.replica(0);
+        replica.beginRound(leader.millis());
+        followers.parallelStream().forEach(TestNode::close);
+
+        Throwable failure =
+                replica.commit(TestNode.put("undecided", bytes("v"), Write.NO_DEADLINE))
+                        .handle((_, e) -> e)
+                        .join();
+
+        // If closing was slow, the leader had stepped down before it could append the entry.
+        boolean isUndecided = ((NotCommittedException) failure).isUndecided();
+        followers.getFirst().restart();
+        assertThat(cluster.leader(0).get(0, "undecided"))
+                .isEqualTo(isUndecided ? bytes("v") : null);
+        followers.getLast().restart();
+    }
+
+    @Test
+    void commit_roundThatMissedAnEntry_isSkippedOnAllReplicas() {
+        TestNode leader = cluster.leader(0);
+        ShardReplica replica = leader.cluster().replica(0);
+        long epoch = replica.beginRound(leader.millis()).epoch();
+        var basis = new Entry.Basis(replica.term(), replica.replicaStore().applied().accepted());
+        replica.commitAndWait(
+                new Entry.Round(
+                        basis,
+                        leader.millis(),
+                        TestNode.put("race", bytes("first"), Write.NO_DEADLINE).buckets()));
+
+        Throwable failure =
+                replica.commit(TestNode.put("race", bytes("stale"), Write.NO_DEADLINE))
+                        .handle((_, e) -> e)
+                        .join();
+
+        assertThat(((NotCommittedException) failure).isUndecided()).isFalse();
+        assertThat(leader.get(0, "race")).isEqualTo(bytes("first"));
+        assertThat(replica.beginRound(leader.millis()).epoch()).isNotEqualTo(epoch);
+    }
+
+    @Test
+    void restart_behindThePurgedLog_catchesUpBySnapshot() {
+        TestNode follower = cluster.followers(0).getFirst();
+        UUID storeId = follower.replica(0).store().storeId();
+        follower.close();
+        for (int i = 0; i < 4; i++) {
+            cluster.commit(0, TestNode.put("filler", new byte[600_000], Write.NO_DEADLINE));
+        }
+        cluster.put(0, "filler", "last");
+        for (TestNode node : cluster.running()) {
+            ShardReplica replica = node.cluster().replica(0);
+            replica.replicaStore().sync();
+            replica.division().getRaftLog().purge(replica.replicaStore().synced().index()).join();
+        }
+
+        follower.restart();
+        cluster.assertConverges(0);
+
+        assertThat(follower.replica(0).store().storeId()).isNotEqualTo(storeId);
+    }
+
+    @Test
+    void restart_storeWrittenByAnotherProgram_isRebuilt() {
+        TestNode follower = cluster.followers(0).getFirst();
+        follower.close();
+        try (LogKV store = LogKV.open(follower.shardPath(0, "store"))) {
+            store.bucket(TestNode.BUCKET).put(bytes("foreign"), bytes("write"));
+        }
+
+        follower.restart();
+        cluster.assertConverges(0);
+
+        assertThat(follower.get(0, "foreign")).isNull();
+    }
+
+    @Test
+    void restart_intactStore_isKept() {
+        TestNode follower = cluster.followers(0).getFirst();
+        UUID storeId = follower.replica(0).store().storeId();
+        follower.close();
+        cluster.put(0, "missed", "v");
+
+        follower.restart();
+        cluster.assertConverges(0);
+
+        assertThat(follower.replica(0).store().storeId()).isEqualTo(storeId);
+    }
+
+    @Test
+    void restart_withoutItsRaftFiles_losesItsVoteBeforeItStarts() throws IOException {
+        TestNode leader = cluster.leader(0);
+        TestNode follower = cluster.followers(0).getFirst();
+        follower.close();
+        DurableFiles.deleteTree(follower.shardPath(0, "raft"));
+        long configured = leader.cluster().replica(0).configuration().index();
+
+        follower.restart();
+        cluster.await(() -> follower.replica(0) != null);
+
+        // Removing a voter takes two entries.
+        assertThat(follower.cluster().replica(0).configuration().index())
+                .isGreaterThan(configured + 1);
+    }
+
+    @Test
+    void join_wipedNodeAtItsOldAddress_replacesTheMemberUnderANewId() throws IOException {
+        TestNode follower = cluster.followers(0).getFirst();
+        String oldId = follower.id();
+        follower.close();
+        DurableFiles.deleteTree(follower.directory);
+
+        assertThatThrownBy(follower::restart).hasMessageContaining("does not belong to a member");
+        follower.join(cluster.leader(0));
+        cluster.awaitSettled();
+
+        assertThat(cluster.leader(0).cluster().replica(0).configuration().voters())
+                .hasSize(3)
+                .contains(follower.id())
+                .doesNotContain(oldId);
+    }
+
+    @Test
+    void beginRound_clockFarFromTheMajority_isRefusedAndAnotherNodeLeads() {
+        TestNode leader = cluster.leader(0);
+
+        leader.clockOffsetMillis.set(Duration.ofDays(1).toMillis());
+
+        assertThat(leader.replica(0).beginRound(leader.millis())).isNull();
+        TestNode successor = cluster.leader(0);
+        assertThat(successor.replica(0).appliedMillis()).isLessThanOrEqualTo(successor.millis());
+        leader.clockOffsetMillis.set(0);
+    }
+
+    @Test
+    void publish_messages_reachTheOtherNodesInOrder() {
+        TestNode sender = cluster.nodes.getFirst();
+        List<String> sent = IntStream.range(0, 500).mapToObj(Integer::toString).toList();
+
+        sent.forEach(
+                text ->
+                        sender.cluster()
+                                .publish(new Cluster.Publication(bytes("c"), bytes(text), false)));
+
+        for (TestNode receiver : cluster.nodes.subList(1, 3)) {
+            cluster.await(() -> receiver.publications.size() >= sent.size());
+            assertThat(receiver.publications)
+                    .map(each -> new String(each.payload(), StandardCharsets.UTF_8))
+                    .isEqualTo(sent);
+        }
+        assertThat(sender.publications).isEmpty();
+    }
+
+    @Test
+    void configure_onAFollower_isVisibleThereAndReachesAllNodes() {
+        TestNode follower = cluster.followers(0).getFirst();
+
+        follower.cluster().configure("name", "value").join();
+
+        assertThat(follower.cluster().topology().settings()).containsEntry("name", "value");
+        cluster.awaitSettled();
+        assertThat(cluster.nodes)
+                .allMatch(node -> node.cluster().topology().settings().containsKey("name"));
+    }
+}

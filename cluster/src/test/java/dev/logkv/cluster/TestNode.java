@@ -1,0 +1,194 @@
+package dev.logkv.cluster;
+
+import dev.logkv.Bucket;
+import dev.logkv.Options;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Write;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** A node in this JVM, without a server. It commits puts to the bucket {@link #BUCKET}. */
+final class TestNode implements Cluster.Observer, AutoCloseable {
+    static final String BUCKET = "data";
+
+    private static final Logger RATIS = Logger.getLogger("org.apache.ratis");
+
+    /** Below the ephemeral range, so that a restarted node gets its port back. */
+    private static final AtomicInteger PORTS =
+            new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 200) * 50);
+
+    static {
+        RATIS.setLevel(java.util.logging.Level.parse(System.getProperty("logkv.ratis.log", "OFF")));
+    }
+
+    final Path directory;
+    final NodeAddress address;
+    final AtomicLong clockOffsetMillis = new AtomicLong();
+    final List<Cluster.Publication> publications = new CopyOnWriteArrayList<>();
+    final CompletableFuture<String> ended = new CompletableFuture<>();
+
+    private final Map<Integer, Replica> replicas = new ConcurrentHashMap<>();
+    private @Nullable Cluster cluster;
+
+    TestNode(Path directory) {
+        this.directory = directory;
+        int port = freePort();
+        address = new NodeAddress("127.0.0.1", port + 10_000, port);
+    }
+
+    /** Returns when a condition holds. The watchdog ends a test in which it never does. */
+    static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    static Effects put(String key, byte[] value, long deadline) {
+        var write = new Write(bytes(key), value, deadline, 0);
+        return new Effects(
+                List.of(new Effects.Changes(BUCKET, List.of(), List.of(write))),
+                write.bytes(),
+                true);
+    }
+
+    TestNode start(NodeSettings.Start start) {
+        cluster =
+                new RatisProvider()
+                        .open(
+                                new NodeSettings(
+                                        directory,
+                                        start,
+                                        InetAddress.getLoopbackAddress(),
+                                        address,
+                                        null,
+                                        () -> Options.builder().segmentBytes(1 << 20),
+                                        32 << 20,
+                                        () -> Instant.ofEpochMilli(millis()),
+                                        _ -> {}));
+        cluster.start(this);
+        return this;
+    }
+
+    TestNode join(TestNode member) {
+        return start(new NodeSettings.Join(member.address::forNodes));
+    }
+
+    TestNode restart() {
+        return start(new NodeSettings.Restart());
+    }
+
+    boolean isRunning() {
+        return cluster != null;
+    }
+
+    ClusterNode cluster() {
+        return (ClusterNode) Objects.requireNonNull(cluster);
+    }
+
+    String id() {
+        return cluster().id();
+    }
+
+    long millis() {
+        return System.currentTimeMillis() + clockOffsetMillis.get();
+    }
+
+    @Nullable Replica replica(int shard) {
+        return replicas.get(shard);
+    }
+
+    /** Commits effects if this node leads. Returns whether they were acknowledged. */
+    boolean tryCommit(int shard, Effects effects) {
+        Replica replica = replica(shard);
+        return replica != null
+                && replica.beginRound(millis()) != null
+                && replica.commit(effects).handle((_, failure) -> failure == null).join();
+    }
+
+    /** Reads the local store. */
+    byte @Nullable [] get(int shard, String key) {
+        Bucket bucket = Objects.requireNonNull(replica(shard)).store().findBucket(BUCKET);
+        return bucket == null ? null : bucket.get(bytes(key));
+    }
+
+    Path shardPath(int shard, String name) {
+        return directory.resolve("shards").resolve(Integer.toString(shard)).resolve(name);
+    }
+
+    @Override
+    public void attach(Replica replica) {
+        replicas.put(replica.shard(), replica);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> detach(Replica replica) {
+        replicas.remove(replica.shard());
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void topologyChanged() {}
+
+    @Override
+    public void received(Cluster.Publication publication) {
+        publications.add(publication);
+    }
+
+    @Override
+    public void removed() {
+        ended.complete("removed");
+    }
+
+    @Override
+    public void failed(RuntimeException cause) {
+        Problems.LOG.log(System.Logger.Level.ERROR, "a test node has failed", cause);
+        ended.complete(cause.getMessage());
+    }
+
+    /** Stops without a handover. */
+    @Override
+    public void close() {
+        if (cluster != null) {
+            cluster.close();
+            cluster = null;
+            replicas.clear();
+        }
+    }
+
+    private static int freePort() {
+        while (true) {
+            try (var socket =
+                    new ServerSocket(
+                            PORTS.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (IOException _) {
+                // Try the next.
+            }
+        }
+    }
+}
