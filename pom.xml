@@ -70,6 +70,8 @@
         <lz4.version>1.13.0</lz4.version>
         <netty.version>4.2.21.Final</netty.version>
         <ratis.version>3.3.0</ratis.version>
+        <!-- The version that Ratis uses. -->
+        <slf4j.version>2.0.18</slf4j.version>
         <micrometer.version>1.18.0</micrometer.version>
         <!-- The version that micrometer-registry-prometheus uses. -->
         <prometheus.version>1.10.0</prometheus.version>

@@ -37,6 +37,19 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-server</artifactId>
         </dependency>
+        <!-- For nodes of a cluster only. Ratis logs through SLF4J, and that through the JDK. -->
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-cluster</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-jdk14</artifactId>
+            <version>${slf4j.version}</version>
+            <scope>runtime</scope>
+        </dependency>
         <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>

@@ -1,5 +1,6 @@
 /** A server that makes a LogKV store available to Redis clients. */
-@SuppressWarnings("requires-automatic") // Micrometer only has automatic module names
+// Micrometer only has automatic module names, and the command line is built later.
+@SuppressWarnings({"requires-automatic", "module"})
 module dev.logkv.server {
     requires transitive dev.logkv;
     requires dev.logkv.micrometer;
@@ -14,6 +15,8 @@ module dev.logkv.server {
     requires static org.jspecify;
 
     exports dev.logkv.server;
+    exports dev.logkv.server.client to
+            dev.logkv.cli;
     exports dev.logkv.server.spi;
 
     uses dev.logkv.server.spi.ClusterProvider;

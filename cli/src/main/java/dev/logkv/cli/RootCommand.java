@@ -69,7 +69,9 @@ final class RootCommand implements Runnable, CommandContext {
     @Option(
             names = "--debug",
             scope = ScopeType.INHERIT,
-            description = "Print the stack trace of an error. Same as LOGKV_DEBUG=1.")
+            description =
+                    "Print the stack trace of an error, and a server's detailed log. Same as"
+                            + " LOGKV_DEBUG=1.")
     private boolean debug;
 
     RootCommand(Streams streams, Stores stores, BiFunction<Streams, Stores, CommandTree> trees) {
@@ -110,7 +112,8 @@ final class RootCommand implements Runnable, CommandContext {
         isExitCodeHidden = true;
     }
 
-    boolean isDebug() {
+    @Override
+    public boolean isDebug() {
         return debug || "1".equals(System.getenv(EnvironmentCheck.DEBUG));
     }
 

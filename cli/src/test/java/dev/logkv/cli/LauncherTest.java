@@ -34,6 +34,12 @@ class LauncherTest {
     private static final List<String> LIBRARIES =
             List.of("cli/target/lib/picocli-4.jar", "cli/target/lib/netty-common-4.jar");
 
+    private static final List<String> NODE_JARS =
+            List.of(
+                    "cluster/target/logkv-cluster.jar",
+                    "cli/target/lib/ratis-server-3.jar",
+                    "cli/target/lib/slf4j-api-2.jar");
+
     private Path checkout;
 
     @BeforeEach
@@ -48,7 +54,7 @@ class LauncherTest {
         for (String jar : JARS) {
             create(checkout.resolve(jar), "");
         }
-        for (String jar : LIBRARIES) {
+        for (String jar : Stream.concat(LIBRARIES.stream(), NODE_JARS.stream()).toList()) {
             create(checkout.resolve(jar), "");
         }
         create(checkout.resolve("cli/target/launcher.stamp"), "");
@@ -81,6 +87,38 @@ class LauncherTest {
     }
 
     @Test
+    void classPath_withRatis_isOnlyForNodes() throws Exception {
+        String unsafe = "--sun-misc-unsafe-memory-access=allow";
+        create(temp.resolve("member/node/identity"), "");
+        for (String command :
+                List.of(
+                        "serve d --cluster-init",
+                        "serve --join=h:1 d",
+                        "serve --port 1 MEMBER",
+                        "demo --cluster")) {
+            List<String> arguments = run(Map.of(), words(command));
+
+            assertThat(arguments).as(command).contains(unsafe);
+            assertThat(entries(arguments, "-cp")).containsExactlyInAnyOrderElementsOf(NODE_JARS);
+            assertThat(modulePath(arguments))
+                    .containsAll(JARS)
+                    .doesNotContainAnyElementsOf(NODE_JARS);
+        }
+        for (String command : List.of("serve d", "cluster status", "demo", "get MEMBER --join")) {
+            List<String> arguments = run(Map.of(), words(command));
+
+            assertThat(arguments).as(command).doesNotContain(unsafe, "-cp");
+            assertThat(modulePath(arguments)).doesNotContainAnyElementsOf(NODE_JARS);
+        }
+    }
+
+    private String[] words(String command) {
+        return Stream.of(command.split(" "))
+                .map(word -> word.replace("MEMBER", temp.resolve("member").toString()))
+                .toArray(String[]::new);
+    }
+
+    @Test
     void javaOptions_followTheLaunchersOwn_andReplaceItsCollector() throws Exception {
         List<String> arguments =
                 run(Map.of("LOGKV_JAVA_OPTIONS", "-Xmx2g  -XX:+UseG1GC -Xlog:gc*"), "serve", "d");
@@ -92,7 +130,11 @@ class LauncherTest {
 
     /** Returns the entries of the module path, relative to the checkout. */
     private List<String> modulePath(List<String> arguments) {
-        return Stream.of(arguments.get(arguments.indexOf("-p") + 1).split(":"))
+        return entries(arguments, "-p");
+    }
+
+    private List<String> entries(List<String> arguments, String option) {
+        return Stream.of(arguments.get(arguments.indexOf(option) + 1).split(":"))
                 .map(entry -> checkout.relativize(Path.of(entry)).toString())
                 .toList();
     }
@@ -107,6 +149,7 @@ class LauncherTest {
         for (String jar : JARS) {
             age(checkout.resolve(jar), 10);
         }
+        age(checkout.resolve(NODE_JARS.getFirst()), 10);
 
         assertThat(run(Map.of(), "get", "a")).endsWith("get", "a");
 

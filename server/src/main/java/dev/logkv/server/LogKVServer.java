@@ -142,10 +142,20 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Opens or creates the store in a directory and serves it. Closing the server closes the store.
      *
+     * <p>The server is a node of a cluster if the options found or join one, or the directory
+     * belongs to a member. That needs {@code logkv-cluster} on the class path.
+     *
+     * @throws IllegalArgumentException if a node's options are incomplete, or contradict the
+     *     address that its directory has recorded
+     * @throws IllegalStateException if the directory or the cluster refuses the node
      * @throws LogKVException for the reasons of {@link LogKV#open(Path)}
      * @see #start(LogKV, ServerOptions)
      */
     public static LogKVServer start(Path directory, ServerOptions options) {
+        NodeStartup node = NodeStartup.of(directory, options).orElse(null);
+        if (node != null) {
+            return start(node.open(LogKVServer::prepareShard), node.options());
+        }
         LogKV store = LogKV.open(directory, options.storeOptions().build());
         try {
             return standalone(store, true, options, UnaryOperator.identity());
@@ -165,6 +175,10 @@ public final class LogKVServer implements AutoCloseable {
      * @throws LogKVException.UnsupportedFormat if a newer release wrote the Redis keys
      */
     public static LogKVServer start(LogKV store, ServerOptions options) {
+        if (options.cluster().foundsOrJoins() || options.cluster().describesNode()) {
+            throw new IllegalArgumentException(
+                    "a node of a cluster opens its own stores; start it with a directory");
+        }
         return start(store, options, UnaryOperator.identity());
     }
 

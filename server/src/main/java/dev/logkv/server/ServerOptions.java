@@ -2,11 +2,14 @@ package dev.logkv.server;
 
 import dev.logkv.Durability;
 import dev.logkv.Options;
+import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.executor.Limits;
 import dev.logkv.server.executor.Password;
 import dev.logkv.server.http.Access;
+import dev.logkv.server.net.PemFile;
 import dev.logkv.server.net.Tls;
-import java.io.UncheckedIOException;
+import dev.logkv.server.net.TlsIdentity;
+import dev.logkv.server.spi.NodeSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -22,23 +26,27 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link LogKVServer}. Immutable and thread-safe. */
 public final class ServerOptions {
-    private static final int PORT_MAX = 65_535;
+    static final int PORT_MAX = 65_535;
+
+    private static final int PORT_DEFAULT = 6379;
+    private static final int SHARDS_MAX = 256;
     private static final long MEMORY_BYTES_MIN = 4 << 20;
 
     /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
-    private final InetAddress bind;
-    private final int port;
+    private final @Nullable InetAddress bind;
+    private final @Nullable Integer port;
     private final @Nullable Integer httpPort;
     private final Set<String> httpHosts;
     private final @Nullable Tls tls;
     private final boolean sync;
-    private final @Nullable Password password;
+    private final @Nullable String password;
     private final int clientsMax;
     private final long memoryBytes;
     private final long roundNanosMax;
     private final InstantSource clock;
+    private final ClusterOptions cluster;
 
     private ServerOptions(Builder builder) {
         bind = builder.bind;
@@ -52,6 +60,50 @@ public final class ServerOptions {
         memoryBytes = builder.memoryBytes;
         roundNanosMax = builder.roundNanosMax;
         clock = builder.clock;
+        cluster =
+                new ClusterOptions(
+                        builder.shards,
+                        builder.member,
+                        builder.raftPort,
+                        builder.advertisedHost,
+                        builder.clusterTls);
+        check();
+    }
+
+    private ServerOptions(ServerOptions other, InetAddress bind, int port) {
+        this.bind = bind;
+        this.port = port;
+        httpPort = other.httpPort;
+        httpHosts = other.httpHosts;
+        tls = other.tls;
+        sync = other.sync;
+        password = other.password;
+        clientsMax = other.clientsMax;
+        memoryBytes = other.memoryBytes;
+        roundNanosMax = other.roundNanosMax;
+        clock = other.clock;
+        cluster = other.cluster;
+        check();
+    }
+
+    private void check() {
+        if (bind != null
+                && !bind.isLoopbackAddress()
+                && password == null
+                && (tls == null || !tls.isMutual())) {
+            throw new IllegalArgumentException(
+                    "listening on "
+                            + bind.getHostAddress()
+                            + " requires a password or mutual TLS, because other machines can reach it");
+        }
+        if (httpPort != null && httpPort != 0 && httpPort == address().getPort()) {
+            throw new IllegalArgumentException(
+                    "the HTTP port and the Redis port are both " + httpPort + "; they must differ");
+        }
+        if (cluster.shards() != null && cluster.member() != null) {
+            throw new IllegalArgumentException(
+                    "a node either founds a cluster or joins one, not both");
+        }
     }
 
     /** Returns the defaults: port 6379 on the loopback address, without a password. */
@@ -75,15 +127,33 @@ public final class ServerOptions {
     }
 
     InetSocketAddress address() {
-        return new InetSocketAddress(bind, port);
+        return new InetSocketAddress(
+                Objects.requireNonNullElse(bind, InetAddress.getLoopbackAddress()),
+                Objects.requireNonNullElse(port, PORT_DEFAULT));
+    }
+
+    @Nullable InetAddress givenBind() {
+        return bind;
+    }
+
+    @Nullable Integer givenPort() {
+        return port;
+    }
+
+    ServerOptions listeningOn(InetAddress bind, int port) {
+        return new ServerOptions(this, bind, port);
+    }
+
+    ClusterOptions cluster() {
+        return cluster;
     }
 
     @Nullable InetSocketAddress httpAddress() {
-        return httpPort == null ? null : new InetSocketAddress(bind, httpPort);
+        return httpPort == null ? null : new InetSocketAddress(address().getAddress(), httpPort);
     }
 
     Access httpAccess() {
-        return new Access(httpHosts, password);
+        return new Access(httpHosts, password());
     }
 
     @Nullable Tls tls() {
@@ -95,6 +165,11 @@ public final class ServerOptions {
     }
 
     @Nullable Password password() {
+        return password == null ? null : new Password(password.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the password for a node that joins, and so is a client of a member. */
+    @Nullable String passwordText() {
         return password;
     }
 
@@ -108,30 +183,39 @@ public final class ServerOptions {
 
     /** Collects the settings. Not thread-safe. */
     public static final class Builder {
-        private InetAddress bind = InetAddress.getLoopbackAddress();
-        private int port = 6379;
+        private @Nullable InetAddress bind;
+        private @Nullable Integer port;
         private @Nullable Integer httpPort;
         private final Set<String> httpHosts = new HashSet<>();
         private @Nullable Tls tls;
         private boolean sync;
-        private @Nullable Password password;
+        private @Nullable String password;
         private int clientsMax = 16_384;
         private long memoryBytes = Runtime.getRuntime().maxMemory();
         private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
         private InstantSource clock = InstantSource.system();
+        private @Nullable Integer shards;
+        private @Nullable Endpoint member;
+        private @Nullable Integer raftPort;
+        private @Nullable String advertisedHost;
+        private NodeSettings.@Nullable Credentials clusterTls;
 
         private Builder() {}
 
         /**
          * Sets the address of all ports. Any but a loopback address requires a password or
-         * {@linkplain #mutualTls mutual TLS}.
+         * {@linkplain #mutualTls mutual TLS}, and for a node of a cluster also {@link #clusterTls}.
+         * A node's default is the address of its {@linkplain #advertise host}.
          */
         public Builder bind(InetAddress address) {
             bind = Objects.requireNonNull(address);
             return this;
         }
 
-        /** Sets the port; 0 chooses a free one, which {@link LogKVServer#address} returns. */
+        /**
+         * Sets the port; 0 chooses a free one, which {@link LogKVServer#address} returns. A node of
+         * a cluster needs a fixed port, and a restart takes it from the directory.
+         */
         public Builder port(int port) {
             this.port = (int) checked("port", port, 0, PORT_MAX);
             return this;
@@ -199,7 +283,7 @@ public final class ServerOptions {
             if (password.isEmpty()) {
                 throw new IllegalArgumentException("the password is empty");
             }
-            this.password = new Password(password.getBytes(StandardCharsets.UTF_8));
+            this.password = password;
             return this;
         }
 
@@ -215,6 +299,68 @@ public final class ServerOptions {
          */
         public Builder memoryBytes(long bytes) {
             memoryBytes = checked("memoryBytes", bytes, MEMORY_BYTES_MIN, Long.MAX_VALUE);
+            return this;
+        }
+
+        /**
+         * Founds a cluster, with the data in the directory if it has any. This is refused once the
+         * directory belongs to a member. A node needs {@code logkv-cluster} on the class path.
+         *
+         * @param shards at most 256, and fixed from then on; 0 for as many as the directory has,
+         *     and at least one
+         */
+        public Builder clusterInit(int shards) {
+            this.shards = (int) checked("shards", shards, 0, SHARDS_MAX);
+            return this;
+        }
+
+        /**
+         * Joins a cluster, unless the directory already belongs to a member. The node connects to
+         * the member with its own password and TLS certificate.
+         *
+         * @param host any member's host name or IP address
+         * @param port that member's port for Redis clients
+         */
+        public Builder join(String host, int port) {
+            member = new Endpoint(host, port);
+            return this;
+        }
+
+        /** Sets the port for other nodes. The default is the {@link #port} plus 10,000. */
+        public Builder raftPort(int port) {
+            raftPort = (int) checked("raftPort", port, 1, PORT_MAX);
+            return this;
+        }
+
+        /**
+         * Sets the host name or IP address at which clients and other nodes reach this node. The
+         * default is the {@linkplain #bind bind address}, unless that is the wildcard address.
+         */
+        public Builder advertise(String host) {
+            if (Endpoint.checkHost(host).matches("[0.]+|[0:]+")) {
+                throw new IllegalArgumentException(
+                        "cannot advertise "
+                                + host
+                                + "; give an address that others can connect to");
+            }
+            advertisedHost = host;
+            return this;
+        }
+
+        /**
+         * Requires mutual TLS between nodes. The PEM files are read now, as for {@link #tls}.
+         *
+         * @param certificates the node's certificate, which must name its advertised host
+         * @param authorities the holder of any certificate that these have issued controls the
+         *     cluster, so they should issue none to clients
+         */
+        public Builder clusterTls(Path certificates, Path key, Path authorities) {
+            TlsIdentity identity = TlsIdentity.read(certificates, key);
+            clusterTls =
+                    new NodeSettings.Credentials(
+                            identity.key(),
+                            identity.chain(),
+                            List.copyOf(new PemFile(authorities).certificates()));
             return this;
         }
 
@@ -234,19 +380,9 @@ public final class ServerOptions {
          * Returns the options.
          *
          * @throws IllegalArgumentException if other machines could connect without authentication,
-         *     or the two ports are the same
+         *     the two ports are the same, or a node is to both found and join a cluster
          */
         public ServerOptions build() {
-            if (!bind.isLoopbackAddress() && password == null && (tls == null || !tls.isMutual())) {
-                throw new IllegalArgumentException(
-                        "listening on "
-                                + bind.getHostAddress()
-                                + " requires a password or mutual TLS, because other machines can reach it");
-            }
-            if (port != 0 && httpPort != null && httpPort == port) {
-                throw new IllegalArgumentException(
-                        "the HTTP port and the Redis port are both " + port + "; they must differ");
-            }
             return new ServerOptions(this);
         }
 

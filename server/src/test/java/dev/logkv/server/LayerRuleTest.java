@@ -30,6 +30,7 @@ class LayerRuleTest {
                     "executor",
                     "control",
                     "net",
+                    "client",
                     "http");
 
     private static final JavaClasses CLASSES =

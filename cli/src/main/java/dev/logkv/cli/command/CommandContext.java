@@ -19,6 +19,9 @@ public interface CommandContext {
      */
     int absent(String message);
 
+    /** Returns whether the user has asked for details with {@code --debug}. */
+    boolean isDebug();
+
     /** Returns a new tree of all commands, for a command that runs or describes the others. */
     CommandTree newCommandTree(Streams streams, Stores stores);
 }

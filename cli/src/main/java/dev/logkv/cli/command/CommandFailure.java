@@ -24,6 +24,13 @@ public final class CommandFailure extends RuntimeException {
         return new CommandFailure(ExitCodes.UNUSABLE, message);
     }
 
+    /** Returns a failure for a refusal of a server or a cluster, with that one's message. */
+    public static CommandFailure unusable(IllegalStateException refusal) {
+        CommandFailure failure = unusable(String.valueOf(refusal.getMessage()));
+        failure.initCause(refusal);
+        return failure;
+    }
+
     /** Returns a failure for an input file that is missing or malformed. */
     public static CommandFailure badInput(String message) {
         return new CommandFailure(ExitCodes.BAD_INPUT, message);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class OneLineLoggers extends System.LoggerFinder {
 
     private static volatile boolean isServer;
+    private static volatile Level ownLevel = Level.WARNING;
 
     /** Called once by the JDK, when the first logger is requested. */
     public OneLineLoggers() {}
@@ -24,8 +25,13 @@ public final class OneLineLoggers extends System.LoggerFinder {
         return new OneLineLogger(name);
     }
 
-    /** From now on, starts each line with the time in UTC and the level, and includes INFO. */
-    public static void useServerFormat() {
+    /**
+     * From now on, starts each line with the time in UTC and the level, and includes INFO.
+     *
+     * @param least the lowest level that is shown of LogKV's own loggers
+     */
+    public static void useServerFormat(Level least) {
+        ownLevel = least;
         isServer = true;
     }
 
@@ -64,8 +70,9 @@ public final class OneLineLoggers extends System.LoggerFinder {
 
         @Override
         public boolean isLoggable(Level level) {
+            Level others = isServer ? Level.INFO : Level.WARNING;
             return level != Level.OFF
-                    && level.compareTo(isServer ? Level.INFO : Level.WARNING) >= 0;
+                    && level.compareTo(name.startsWith("dev.logkv") ? ownLevel : others) >= 0;
         }
 
         @Override

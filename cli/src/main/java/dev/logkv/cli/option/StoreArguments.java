@@ -41,7 +41,8 @@ public final class StoreArguments extends StoreDirectory {
         return whenClosed(() -> stores().openExisting(directory()));
     }
 
-    private Stores.Session whenClosed(Supplier<Stores.Session> opening) {
+    /** Opens something that locks the store, waiting for the lock as long as the option says. */
+    public <T> T whenClosed(Supplier<T> opening) {
         long begun = System.nanoTime();
         while (true) {
             try {

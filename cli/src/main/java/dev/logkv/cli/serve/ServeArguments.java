@@ -3,6 +3,7 @@ package dev.logkv.cli.serve;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of the {@code serve} command, as given. */
@@ -11,23 +12,26 @@ final class ServeArguments {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "Port for Redis clients; 0 chooses a free one. Default: 6379.")
-    int port = 6379;
+            description =
+                    "Port for Redis clients; 0 chooses a free one. Default: 6379, or"
+                            + " the port that a node of a cluster has.")
+    @Nullable Integer port;
 
     @Option(
             names = "--bind",
             paramLabel = "ADDRESS",
             description =
                     "Address to listen on; 0.0.0.0 for all. Any but a loopback address needs a"
-                            + " password or --tls-ca. Default: 127.0.0.1.")
-    String bind = "127.0.0.1";
+                            + " password or --tls-ca. Default: 127.0.0.1, or the advertised"
+                            + " host of a node.")
+    @Nullable String bind;
 
     @Option(
             names = "--sync",
             description =
                     "Fsync writes before acknowledging them. Without this, an acknowledged write"
                             + " survives a process crash immediately, but a power loss only after"
-                            + " about a second.")
+                            + " about a second. A cluster always fsyncs.")
     boolean sync;
 
     @Option(
@@ -83,4 +87,6 @@ final class ServeArguments {
                     "Maximum number of connections. Default: 16384, or what the limit on open"
                             + " files allows.")
     int clientsMax = 16_384;
+
+    @Mixin NodeArguments node = new NodeArguments();
 }

@@ -8,18 +8,26 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/** Passes what Netty and Micrometer log through java.util.logging on to the server's log. */
+/** Passes what the libraries log through java.util.logging on to the server's log. */
 final class ServerLog extends Handler {
+
+    /** Held here, because java.util.logging forgets the level of an unreferenced logger. */
+    private static final Logger RATIS = Logger.getLogger(RatisLogFilter.LOGGER);
 
     private ServerLog() {
         setFormatter(new SimpleFormatter());
     }
 
     /** Gives all loggers of the process the format of a server's log. */
-    static void install() {
-        OneLineLoggers.useServerFormat();
+    static void install(boolean isDebug) {
+        OneLineLoggers.useServerFormat(isDebug ? Level.DEBUG : Level.INFO);
         LogManager.getLogManager().reset();
-        Logger.getLogger("").addHandler(new ServerLog());
+        var handler = new ServerLog();
+        if (!isDebug) {
+            RATIS.setLevel(java.util.logging.Level.WARNING);
+            handler.setFilter(new RatisLogFilter());
+        }
+        Logger.getLogger("").addHandler(handler);
     }
 
     static void info(String message) {
@@ -32,6 +40,9 @@ final class ServerLog extends Handler {
 
     @Override
     public void publish(LogRecord record) {
+        if (!isLoggable(record)) {
+            return;
+        }
         // Both APIs use the same numbers for their levels.
         int severity = record.getLevel().intValue();
         Level level =

@@ -4,16 +4,18 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
+import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
+import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
-import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.spi.ClusterProvider;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -22,21 +24,54 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** One run of the server: opens the store, reports what is served, and stops on a signal. */
 final class ServerRun {
 
     private static final int BUCKETS_SHOWN = 20;
 
-    private ServerRun() {}
+    private static final int PORT_DEFAULT = 6379;
+
+    /** A node that takes longer to stop is halted, which loses nothing: its Raft log is fsynced. */
+    private static final long NODE_STOP_SECONDS = 30;
+
+    private final ServeArguments given;
+    private final StoreArguments store;
+    private final ServerSettings settings;
+    private final StopSignal stop;
+
+    private ServerRun(
+            ServeArguments given, StoreArguments store, ServerSettings settings, StopSignal stop) {
+        this.given = given;
+        this.store = store;
+        this.settings = settings;
+        this.stop = stop;
+    }
 
     /** Returns when the server has stopped and the store is closed. */
-    static void run(ServeArguments given, StoreArguments store, Streams streams, StopSignal stop)
+    static void run(
+            ServeArguments given, StoreArguments store, CommandContext context, StopSignal stop)
             throws IOException {
-        ServerLog.install();
-        ServerSettings settings = ServerSettings.of(given, streams, ServerLog::warn);
+        ServerLog.install(context.isDebug());
+        boolean isMember = ClusterProvider.isMember(store.directory());
+        ServerSettings settings =
+                ServerSettings.of(given, isMember, context.streams(), ServerLog::warn);
+        var run = new ServerRun(given, store, settings, stop);
+        if (isMember || given.node.foundsOrJoins()) {
+            run.serveNode();
+        } else {
+            run.serveStore();
+        }
+        ServerLog.info("stopped; the store is closed");
+    }
+
+    private void serveStore() {
         if (!DiskStores.holdsStore(store.directory())) {
-            checkFree("--port", new InetSocketAddress(settings.bind(), given.port));
+            int port = Objects.requireNonNullElse(given.port, PORT_DEFAULT);
+            checkFree("--port", new InetSocketAddress(settings.bind(), port));
             if (given.httpPort != null) {
                 checkFree("--http-port", new InetSocketAddress(settings.bind(), given.httpPort));
             }
@@ -45,26 +80,64 @@ final class ServerRun {
         try (Stores.Session session = store.open(stores);
                 LogKVServer server = start(session.db(), settings.options())) {
             stop.onSignal(() -> close(server));
-            ServerLog.info(
-                    String.format(
-                            Locale.ROOT,
-                            "serving %s; writes are fsynced %s; up to %,d clients; heap of %s; process %d",
-                            store.directory().toAbsolutePath(),
-                            given.sync ? "before the reply" : "within a second",
-                            settings.clientsMax(),
-                            Humanize.bytes(Runtime.getRuntime().maxMemory()),
-                            ProcessHandle.current().pid()));
+            reportStart("", given.sync ? "before the reply" : "within a second");
             reportBuckets(session.db());
-            String scheme = given.key == null ? "http://" : "https://";
-            server.httpAddress()
-                    .map(address -> scheme + format(address))
-                    .ifPresent(url -> ServerLog.info(url + "/metrics and " + url + "/health"));
-            ServerLog.info(
-                    "ready for Redis clients on %s (%s)"
-                            .formatted(format(server.address()), settings.protection()));
+            reportReady(server);
             server.awaitClose();
         }
-        ServerLog.info("stopped; the store is closed");
+    }
+
+    private void serveNode() {
+        try (LogKVServer server =
+                store.whenClosed(() -> LogKVServer.start(store.directory(), settings.options()))) {
+            stop.onSignal(
+                    () -> {
+                        limitStop();
+                        close(server);
+                    });
+            reportStart(" as a node of a cluster", "on a majority before the reply");
+            reportReady(server);
+            try {
+                server.awaitClose();
+            } finally {
+                limitStop();
+            }
+        } catch (IllegalStateException e) {
+            throw CommandFailure.unusable(e);
+        }
+    }
+
+    private static void limitStop() {
+        CompletableFuture.delayedExecutor(NODE_STOP_SECONDS, TimeUnit.SECONDS, Runnable::run)
+                .execute(
+                        () -> {
+                            ServerLog.warn(
+                                    "not stopped after " + NODE_STOP_SECONDS + " s; halting");
+                            Runtime.getRuntime().halt(ExitCodes.UNUSABLE);
+                        });
+    }
+
+    private void reportStart(String role, String fsyncTime) {
+        ServerLog.info(
+                String.format(
+                        Locale.ROOT,
+                        "serving %s%s; writes are fsynced %s; up to %,d clients; heap of %s; process %d",
+                        store.directory().toAbsolutePath(),
+                        role,
+                        fsyncTime,
+                        settings.clientsMax(),
+                        Humanize.bytes(Runtime.getRuntime().maxMemory()),
+                        ProcessHandle.current().pid()));
+    }
+
+    private void reportReady(LogKVServer server) {
+        String scheme = given.key == null ? "http://" : "https://";
+        server.httpAddress()
+                .map(address -> scheme + format(address))
+                .ifPresent(url -> ServerLog.info(url + "/metrics and " + url + "/health"));
+        ServerLog.info(
+                "ready for Redis clients on %s (%s)"
+                        .formatted(format(server.address()), settings.protection()));
     }
 
     /** Fails if an address cannot be bound, so that no empty store is left behind. */
@@ -82,7 +155,7 @@ final class ServerRun {
         try {
             return LogKVServer.start(db, options);
         } catch (IllegalStateException foreignData) {
-            throw CommandFailure.unusable(String.valueOf(foreignData.getMessage()));
+            throw CommandFailure.unusable(foreignData);
         }
     }
 

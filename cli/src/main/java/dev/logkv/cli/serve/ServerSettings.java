@@ -2,23 +2,23 @@ package dev.logkv.cli.serve;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.PasswordSource;
+import dev.logkv.cli.option.PemFiles;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The checked settings of the {@code serve} command.
  *
+ * @param bind the address of a standalone server
  * @param clientsMax as given, or lower if the process may not open as many files
  * @param protection describes the encryption and authentication
  */
@@ -30,64 +30,70 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
      */
     private static final int DESCRIPTORS_RESERVED = 256;
 
-    private static final int PORT_MAX = 65_535;
-
-    /** Checks the arguments and reads the files that they name. Binds no port. */
-    static ServerSettings of(ServeArguments given, Streams streams, Consumer<String> warnings)
+    /**
+     * Checks the arguments and reads the files that they name. Binds no port.
+     *
+     * @param isMember whether the directory belongs to a cluster
+     */
+    static ServerSettings of(
+            ServeArguments given, boolean isMember, Streams streams, Consumer<String> warnings)
             throws IOException {
-        InetAddress bind = resolve(given.bind);
-        String password = password(given, streams);
-        if (!bind.isLoopbackAddress() && password == null && given.authorities == null) {
+        InetAddress bind = given.bind == null ? null : resolve(given.bind);
+        String password = PasswordSource.read(given.passwordFile, streams);
+        if (bind != null
+                && !bind.isLoopbackAddress()
+                && password == null
+                && given.authorities == null) {
             throw CommandFailure.usage(
                     "other machines can reach %s, so clients must authenticate: give --password-file, set %s, or require client certificates with --tls-ca"
                             .formatted(given.bind, PasswordSource.VARIABLE));
         }
         int clientsMax = clientsMax(given.clientsMax, descriptorsMax(), warnings);
         ServerOptions.Builder options =
-                ServerOptions.builder()
-                        .bind(bind)
-                        .port(checkedPort("--port", given.port))
-                        .sync(given.sync)
-                        .clientsMax(clientsMax);
+                ServerOptions.builder().sync(given.sync).clientsMax(clientsMax);
+        if (bind != null) {
+            options.bind(bind);
+        }
+        if (given.port != null) {
+            options.port(NumberOption.checkedPort("--port", given.port, 0));
+        }
         if (password != null) {
             options.password(password);
         }
         addTls(given, options);
         if (given.httpPort != null) {
-            options.httpPort(checkedPort("--http-port", given.httpPort));
+            options.httpPort(NumberOption.checkedPort("--http-port", given.httpPort, 0));
             given.httpHosts.forEach(options::httpHost);
         } else if (!given.httpHosts.isEmpty()) {
             throw CommandFailure.usage("--http-host needs --http-port");
         }
+        NodeOptions.add(given.node, bind, isMember, options);
         String protection =
                 (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
                         + (password != null ? ", password" : ", no password");
-        return new ServerSettings(options.build(), bind, clientsMax, protection);
+        return new ServerSettings(
+                options.build(),
+                Objects.requireNonNullElse(bind, InetAddress.getLoopbackAddress()),
+                clientsMax,
+                protection);
     }
 
     private static void addTls(ServeArguments given, ServerOptions.Builder options)
             throws IOException {
-        List<Path> files =
-                Stream.of(given.certificates, given.key, given.authorities)
-                        .flatMap(Stream::ofNullable)
-                        .toList();
-        if (files.isEmpty()) {
-            return;
-        }
-        if (given.certificates == null || given.key == null) {
+        Path certificates = given.certificates;
+        Path key = given.key;
+        Path authorities = given.authorities;
+        if (certificates != null && key != null) {
+            PemFiles.read(
+                    () ->
+                            authorities == null
+                                    ? options.tls(certificates, key)
+                                    : options.mutualTls(certificates, key, authorities),
+                    certificates,
+                    key,
+                    authorities);
+        } else if (certificates != null || key != null || authorities != null) {
             throw CommandFailure.usage("TLS needs both --tls-cert and --tls-key");
-        }
-        for (Path file : files) {
-            new InputFile(file).bytes(); // checks that it exists
-        }
-        try {
-            if (given.authorities == null) {
-                options.tls(given.certificates, given.key);
-            } else {
-                options.mutualTls(given.certificates, given.key, given.authorities);
-            }
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.badInput(String.valueOf(e.getMessage()));
         }
     }
 
@@ -123,13 +129,6 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
                 : Long.MAX_VALUE;
     }
 
-    private static @Nullable String password(ServeArguments given, Streams streams)
-            throws IOException {
-        return given.passwordFile != null
-                ? PasswordSource.ofFile(given.passwordFile, streams)
-                : PasswordSource.ofVariable(System.getenv(PasswordSource.VARIABLE));
-    }
-
     private static InetAddress resolve(String name) {
         try {
             if (!name.isBlank()) {
@@ -140,12 +139,5 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         }
         throw CommandFailure.usage(
                 "--bind '" + name + "' is neither an IP address nor a known host name");
-    }
-
-    private static int checkedPort(String option, int port) {
-        if (port < 0 || port > PORT_MAX) {
-            throw CommandFailure.usage(option + " is " + port + "; must be between 0 and 65535");
-        }
-        return port;
     }
 }

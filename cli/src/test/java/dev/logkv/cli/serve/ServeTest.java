@@ -8,6 +8,7 @@ import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ServerOptions;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.PasswordSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -122,7 +123,10 @@ class ServerSettingsTest {
 
     private static ServerSettings settings(String... arguments) throws IOException {
         return ServerSettings.of(
-                CommandLine.populateCommand(new ServeArguments(), arguments), STREAMS, _ -> {});
+                CommandLine.populateCommand(new ServeArguments(), arguments),
+                false,
+                STREAMS,
+                _ -> {});
     }
 
     private Path file(byte[] content) throws IOException {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -87,13 +88,29 @@ public final class Listener {
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            String message =
-                    "cannot listen on " + format(address) + ": " + bound.cause().getMessage();
-            throw new UncheckedIOException(message, new IOException(message, bound.cause()));
+            throw cannotListen(address, bound.cause());
         }
         this.socket = bound.channel();
         this.address = (InetSocketAddress) socket.localAddress();
         this.connections = accepted;
+    }
+
+    /**
+     * Checks that an address can be bound now.
+     *
+     * @throws UncheckedIOException if not
+     */
+    public static void checkFree(InetSocketAddress address) {
+        try (var probe = new ServerSocket()) {
+            probe.bind(address);
+        } catch (IOException e) {
+            throw cannotListen(address, e);
+        }
+    }
+
+    private static UncheckedIOException cannotListen(InetSocketAddress address, Throwable cause) {
+        String message = "cannot listen on " + format(address) + ": " + cause.getMessage();
+        return new UncheckedIOException(message, new IOException(message, cause));
     }
 
     /** Without a protocol family, the JDK would make 0.0.0.0 mean all IPv6 addresses too. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A file of certificates and keys in the PEM format (RFC 7468). Text between the blocks is ignored.
  * Unusable content is an {@link IllegalArgumentException} that names the file.
  */
-final class PemFile {
+public final class PemFile {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
@@ -44,7 +44,7 @@ final class PemFile {
     private final Path path;
     private final List<Block> blocks;
 
-    PemFile(Path path) {
+    public PemFile(Path path) {
         this.path = path;
         try (InputStream in = Files.newInputStream(path)) {
             blocks =
@@ -61,7 +61,7 @@ final class PemFile {
     }
 
     /** Returns the certificates, at least one, in the order of the file. */
-    List<X509Certificate> certificates() {
+    public List<X509Certificate> certificates() {
         var certificates = new ArrayList<X509Certificate>();
         for (Block block : blocks) {
             if (block.label().equals("CERTIFICATE")) {

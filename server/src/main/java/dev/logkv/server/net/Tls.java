@@ -7,16 +7,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,7 +27,8 @@ public final class Tls {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SslContext context;
-    private final boolean isMutual;
+    private final TlsIdentity identity;
+    private final List<X509Certificate> authorities;
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
     /**
@@ -45,27 +39,15 @@ public final class Tls {
      * @throws UncheckedIOException if a file cannot be read
      */
     public Tls(Path certificates, Path key, @Nullable Path authorities) {
-        List<X509Certificate> chain = new PemFile(certificates).certificates();
-        PublicKey publicKey = chain.getFirst().getPublicKey();
-        PrivateKey privateKey = new PemFile(key).privateKey(publicKey);
-        if (privateKey == null || !isPair(privateKey, publicKey)) {
-            throw new IllegalArgumentException(
-                    "the key in %s does not belong to the first certificate in %s, which is for %s and has an %s key"
-                            .formatted(
-                                    key,
-                                    certificates,
-                                    chain.getFirst().getSubjectX500Principal(),
-                                    publicKey.getAlgorithm()));
-        }
-        warnUnlessValid(chain.getFirst(), certificates);
+        identity = TlsIdentity.read(certificates, key);
         SslContextBuilder builder =
-                SslContextBuilder.forServer(privateKey, chain)
+                SslContextBuilder.forServer(identity.key(), identity.chain())
                         .sslProvider(SslProvider.JDK)
                         .protocols("TLSv1.3", "TLSv1.2");
-        isMutual = authorities != null;
+        this.authorities =
+                authorities == null ? List.of() : new PemFile(authorities).certificates();
         if (authorities != null) {
-            builder.trustManager(new PemFile(authorities).certificates())
-                    .clientAuth(ClientAuth.REQUIRE);
+            builder.trustManager(this.authorities).clientAuth(ClientAuth.REQUIRE);
         }
         try {
             context = builder.build();
@@ -79,7 +61,16 @@ public final class Tls {
 
     /** Returns whether clients must present a certificate. */
     public boolean isMutual() {
-        return isMutual;
+        return !authorities.isEmpty();
+    }
+
+    public TlsIdentity identity() {
+        return identity;
+    }
+
+    /** Returns the issuers of client certificates. */
+    public List<X509Certificate> authorities() {
+        return authorities;
     }
 
     /**
@@ -108,39 +99,6 @@ public final class Tls {
                             ? "the client does not use TLS"
                             : failure.getMessage();
             LOG.log(Level.WARNING, () -> "TLS handshake with " + peer + " failed: " + reason);
-        }
-    }
-
-    private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) {
-        if (privateKey instanceof RSAKey a && publicKey instanceof RSAKey b) {
-            return a.getModulus().equals(b.getModulus());
-        }
-        try {
-            String algorithm = publicKey.getAlgorithm();
-            Signature signature =
-                    Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : algorithm);
-            signature.initSign(privateKey);
-            byte[] signed = signature.sign();
-            signature.initVerify(publicKey);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException _) {
-            return false;
-        }
-    }
-
-    /** Only warns, so that a restart does not shut out the clients that accept the certificate. */
-    private static void warnUnlessValid(X509Certificate certificate, Path file) {
-        try {
-            certificate.checkValidity();
-        } catch (CertificateException _) {
-            LOG.log(
-                    Level.WARNING,
-                    () ->
-                            "the certificate in %s is valid only from %s to %s; clients will refuse it"
-                                    .formatted(
-                                            file,
-                                            certificate.getNotBefore().toInstant(),
-                                            certificate.getNotAfter().toInstant()));
         }
     }
 }

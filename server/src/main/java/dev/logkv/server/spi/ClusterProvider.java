@@ -1,10 +1,16 @@
 package dev.logkv.server.spi;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** The service that the cluster module provides. */
 public interface ClusterProvider {
+    /** Returns whether a directory belongs to a member. This works without the cluster module. */
+    static boolean isMember(Path directory) {
+        return Files.exists(directory.resolve("node").resolve("identity"));
+    }
+
     /** Returns the address of the member that a directory belongs to, if it belongs to one. */
     Optional<NodeAddress> recordedAddress(Path directory);
 

@@ -1,4 +1,4 @@
-package dev.logkv.cli.serve;
+package dev.logkv.cli.option;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.InputFile;
@@ -11,20 +11,25 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the server's password. No message contains any part of it. */
-final class PasswordSource {
+public final class PasswordSource {
 
-    static final String VARIABLE = "LOGKV_PASSWORD";
+    public static final String VARIABLE = "LOGKV_PASSWORD";
 
     /** The server accepts no longer argument from a client that has not authenticated. */
     private static final int BYTES_MAX = 16 << 10;
 
     private PasswordSource() {}
 
+    /** Returns the password in a file if one is given, or else in the environment, or null. */
+    public static @Nullable String read(@Nullable Path file, Streams streams) throws IOException {
+        return file != null ? ofFile(file, streams) : ofVariable(System.getenv(VARIABLE));
+    }
+
     /**
      * Returns the password in a file, without a byte order mark and final line breaks. Spaces are
      * part of it.
      */
-    static String ofFile(Path path, Streams streams) throws IOException {
+    public static String ofFile(Path path, Streams streams) throws IOException {
         var file = new InputFile(path);
         file.bytes(); // checks that it exists
         byte[] content;
@@ -49,7 +54,7 @@ final class PasswordSource {
     }
 
     /** Returns the password in the value of {@link #VARIABLE}, or null if that is not set. */
-    static @Nullable String ofVariable(@Nullable String value) {
+    public static @Nullable String ofVariable(@Nullable String value) {
         if (value != null && value.isBlank()) {
             // Probably a secret that failed to load, so it must not mean "no password".
             throw CommandFailure.usage(VARIABLE + " is empty; set a password, or unset it");

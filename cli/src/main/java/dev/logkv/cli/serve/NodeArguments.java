@@ -1,0 +1,80 @@
+package dev.logkv.cli.serve;
+
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the {@code serve} command for a node of a cluster, as given. */
+final class NodeArguments {
+
+    @Option(
+            names = "--cluster-init",
+            description =
+                    "Found a cluster, with the store in DIR if there is one. Give it only once: a"
+                            + " restart needs no cluster option.")
+    boolean founds;
+
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description =
+                    "Number of shards of a new cluster, 1 to 256; it cannot be changed later."
+                            + " Default: as many as DIR has, or 1.")
+    @Nullable Integer shards;
+
+    @Option(
+            names = "--join",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Join the cluster of the node with this client port, using this node's"
+                            + " password and TLS. Ignored once DIR belongs to a member.")
+    @Nullable String member;
+
+    @Option(
+            names = "--raft-port",
+            paramLabel = "PORT",
+            description = "Port for other nodes. Default: --port plus 10000.")
+    @Nullable Integer raftPort;
+
+    @Option(
+            names = "--advertise",
+            paramLabel = "HOST",
+            description =
+                    "Host name or IP address at which clients and other nodes reach this node."
+                            + " Default: that of --bind, unless it is 0.0.0.0.")
+    @Nullable String host;
+
+    @Option(
+            names = "--cluster-tls-cert",
+            paramLabel = "FILE",
+            description =
+                    "PEM file with this node's certificate for mutual TLS between nodes, which any"
+                            + " but a loopback address needs. It must name the advertised host.")
+    @Nullable Path certificates;
+
+    @Option(
+            names = "--cluster-tls-key",
+            paramLabel = "FILE",
+            description = "PEM file with that certificate's private key, unencrypted.")
+    @Nullable Path key;
+
+    @Option(
+            names = "--cluster-tls-ca",
+            paramLabel = "FILE",
+            description =
+                    "PEM file with the authority that issues the nodes' certificates. Any of its"
+                            + " certificates gives control of the cluster, so do not use it for"
+                            + " clients.")
+    @Nullable Path authorities;
+
+    boolean foundsOrJoins() {
+        return founds || member != null;
+    }
+
+    /** Returns whether an option is given that any start of a node may have. */
+    boolean describesNode() {
+        return Stream.of(raftPort, host, certificates, key, authorities).anyMatch(Objects::nonNull);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.logkv.cli.serve;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.logging.Filter;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+
+/**
+ * Selects what an operator sees of Ratis's log: its errors, and its warnings about storage. Its
+ * other warnings repeat several times a second that a peer is down, which the node reports once.
+ * Thread-safe.
+ */
+final class RatisLogFilter implements Filter {
+
+    /** The parent of the loggers of Ratis and of its shaded gRPC and Netty. */
+    static final String LOGGER = "org.apache.ratis";
+
+    private static final List<String> STORAGE =
+            List.of(LOGGER + ".server.raftlog.", LOGGER + ".server.storage.");
+
+    private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
+
+    /** By logger, its last message without numbers, and when that was shown. */
+    private final Map<String, Shown> shown = new HashMap<>();
+
+    private record Shown(String message, Instant time) {}
+
+    @Override
+    public synchronized boolean isLoggable(LogRecord record) {
+        String logger = String.valueOf(record.getLoggerName());
+        if (!logger.startsWith(LOGGER)) {
+            return true;
+        }
+        Level least = STORAGE.stream().anyMatch(logger::startsWith) ? Level.WARNING : Level.SEVERE;
+        if (record.getLevel().intValue() < least.intValue()) {
+            return false;
+        }
+        String message = String.valueOf(record.getMessage()).replaceAll("\\d+", "");
+        Shown last = shown.get(logger);
+        if (last != null
+                && last.message().equals(message)
+                && Duration.between(last.time(), record.getInstant())
+                                .abs()
+                                .compareTo(REPEAT_INTERVAL)
+                        < 0) {
+            return false;
+        }
+        shown.put(logger, new Shown(message, record.getInstant()));
+        return true;
+    }
+}

@@ -1,0 +1,27 @@
+package dev.logkv.server;
+
+import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.spi.NodeSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of {@link ServerOptions} that only a node of a cluster has. Null means not given.
+ *
+ * @param shards set to found a cluster
+ * @param member set to join one
+ */
+record ClusterOptions(
+        @Nullable Integer shards,
+        @Nullable Endpoint member,
+        @Nullable Integer raftPort,
+        @Nullable String host,
+        NodeSettings.@Nullable Credentials credentials) {
+
+    boolean foundsOrJoins() {
+        return shards != null || member != null;
+    }
+
+    boolean describesNode() {
+        return raftPort != null || host != null || credentials != null;
+    }
+}

@@ -1,0 +1,218 @@
+package dev.logkv.server;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.client.BlockingClient;
+import dev.logkv.server.client.ClientTls;
+import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.client.ErrorReply;
+import dev.logkv.server.net.Listener;
+import dev.logkv.server.net.Tls;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.ClusterProvider;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Derives a node's settings from the options and its directory, and opens the cluster module. */
+final class NodeStartup {
+    /** Redis Cluster's bus has the same distance from the client port. */
+    private static final int RAFT_PORT_OFFSET = 10_000;
+
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Path directory;
+    private final ClusterProvider provider;
+    private final ClusterOptions given;
+    private final @Nullable NodeAddress recorded;
+    private final NodeAddress address;
+    private final ServerOptions options;
+
+    /**
+     * Checks the options against the directory. Changes nothing.
+     *
+     * @throws IllegalArgumentException if they are incomplete, or contradict the recorded address
+     */
+    NodeStartup(Path directory, ServerOptions options, ClusterProvider provider) {
+        this.directory = directory;
+        this.provider = provider;
+        given = options.cluster();
+        recorded = provider.recordedAddress(directory).orElse(null);
+        address = recorded == null ? newAddress(options) : checkedAddress(recorded, options);
+        InetAddress bind =
+                options.givenBind() != null ? options.givenBind() : resolve(address.host());
+        this.options = options.listeningOn(bind, address.port());
+        if (!bind.isLoopbackAddress() && given.credentials() == null) {
+            throw new IllegalArgumentException(
+                    "a node on %s requires cluster TLS (a certificate, a key and a CA), because other machines can reach its Raft port"
+                            .formatted(bind.getHostAddress()));
+        }
+        InetSocketAddress http = options.httpAddress();
+        if (address.raftPort() == address.port()
+                || (http != null && http.getPort() == address.raftPort())) {
+            throw new IllegalArgumentException(
+                    "the Raft port is %s; it must differ from the client and HTTP ports"
+                            .formatted(address.raftPort()));
+        }
+    }
+
+    /** Returns the startup of a node, or nothing for a standalone server. */
+    static Optional<NodeStartup> of(Path directory, ServerOptions options) {
+        if (options.cluster().foundsOrJoins() || ClusterProvider.isMember(directory)) {
+            return Optional.of(new NodeStartup(directory, options, loadProvider()));
+        }
+        if (options.cluster().describesNode()) {
+            // Serving an empty store in the place of a node with a wiped disk would mislead
+            // clients.
+            throw new IllegalArgumentException(
+                    "%s does not belong to a cluster, but the options are a node's; found a cluster or join one"
+                            .formatted(directory));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the options with the node's bind address and port. */
+    ServerOptions options() {
+        return options;
+    }
+
+    /** Opens the node. A new one first checks its ports, because its address is then fixed. */
+    Cluster open(Consumer<LogKV> preparer) {
+        if (recorded == null) {
+            Listener.checkFree(options.address());
+            Optional.ofNullable(options.httpAddress()).ifPresent(Listener::checkFree);
+        }
+        return provider.open(
+                new NodeSettings(
+                        directory,
+                        start(),
+                        options.address().getAddress(),
+                        address,
+                        given.credentials(),
+                        options::storeOptions,
+                        options.storeOptions().build().memoryBudget(),
+                        options.clock(),
+                        preparer));
+    }
+
+    private static ClusterProvider loadProvider() {
+        return ServiceLoader.load(ClusterProvider.class)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalStateException(
+                                        "a node of a cluster needs dev.logkv:logkv-cluster and its dependencies on the class path"));
+    }
+
+    private NodeAddress newAddress(ServerOptions options) {
+        InetSocketAddress clients = options.address();
+        if (clients.getPort() == 0) {
+            throw new IllegalArgumentException(
+                    "the port is 0, but a node needs a fixed one, which other nodes tell clients");
+        }
+        if (given.host() == null && clients.getAddress().isAnyLocalAddress()) {
+            throw new IllegalArgumentException(
+                    "a node that listens on all addresses must advertise the host at which clients and other nodes reach it");
+        }
+        int raftPort =
+                Objects.requireNonNullElse(given.raftPort(), clients.getPort() + RAFT_PORT_OFFSET);
+        if (raftPort > ServerOptions.PORT_MAX) {
+            throw new IllegalArgumentException(
+                    "the default Raft port, the port plus 10000, would be %s; set a Raft port of at most 65535"
+                            .formatted(raftPort));
+        }
+        return new NodeAddress(
+                Objects.requireNonNullElse(
+                        given.host(), NetUtil.toAddressString(clients.getAddress())),
+                clients.getPort(),
+                raftPort);
+    }
+
+    private NodeAddress checkedAddress(NodeAddress fixed, ServerOptions options) {
+        checkSame("port", options.givenPort(), fixed.port());
+        checkSame("Raft port", given.raftPort(), fixed.raftPort());
+        checkSame("advertised host", given.host(), fixed.host());
+        // Other bind addresses may differ from the host, behind NAT.
+        InetAddress bind = options.givenBind();
+        if (given.host() == null && bind != null && bind.isLoopbackAddress()) {
+            checkSame(
+                    "address",
+                    NetUtil.toAddressString(bind),
+                    NetUtil.toAddressString(resolve(fixed.host())));
+        }
+        return fixed;
+    }
+
+    private void checkSame(String name, @Nullable Object wanted, Object fixed) {
+        if (wanted != null && !wanted.equals(fixed)) {
+            throw new IllegalArgumentException(
+                    "the node in %s has the %s %s, not %s; a node's address is fixed, so to change it, join a new node and remove this one"
+                            .formatted(directory, name, fixed, wanted));
+        }
+    }
+
+    private static InetAddress resolve(String host) {
+        try {
+            return InetAddress.getAllByName(host)[0];
+        } catch (UnknownHostException e) {
+            String message = "cannot resolve the node's host " + host;
+            throw new UncheckedIOException(message, new IOException(message, e));
+        }
+    }
+
+    private NodeSettings.Start start() {
+        if (given.shards() != null) {
+            return new NodeSettings.Found(given.shards());
+        }
+        Endpoint member = given.member();
+        return member == null
+                ? new NodeSettings.Restart()
+                : new NodeSettings.Join(() -> raftAddressOf(member));
+    }
+
+    private String raftAddressOf(Endpoint member) {
+        if (member.equals(new Endpoint(address.host(), address.port()))) {
+            throw new IllegalArgumentException(
+                    "a node cannot join itself; give the address of a member, not " + member);
+        }
+        try (var client =
+                new BlockingClient(member, options.passwordText(), clientTls(), REPLY_TIMEOUT)) {
+            return Objects.toString(client.call("CLUSTER", "RAFTADDRESS"));
+        } catch (ErrorReply e) {
+            throw new IllegalStateException("cannot join: " + e.getMessage() + advice(e), e);
+        }
+    }
+
+    private static String advice(ErrorReply refusal) {
+        return refusal.isAboutPassword()
+                ? "; all nodes need the same password"
+                : "; it must be a node of a LogKV cluster";
+    }
+
+    /** A member's certificate may come from any issuer that this node knows. */
+    private @Nullable ClientTls clientTls() {
+        Tls tls = options.tls();
+        if (tls == null) {
+            return null;
+        }
+        var trusted = new ArrayList<>(ClientTls.publicAuthorities());
+        trusted.addAll(tls.identity().chain());
+        trusted.addAll(tls.authorities());
+        if (given.credentials() != null) {
+            trusted.addAll(given.credentials().authorities());
+        }
+        return new ClientTls(tls.identity(), trusted);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.logkv.server.net;
+
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.util.List;
+
+/** A private key and its certificate chain, for either side of a TLS connection. */
+public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
+    private static final System.Logger LOG = System.getLogger(TlsIdentity.class.getName());
+
+    /**
+     * Reads and checks two PEM files, which may be the same.
+     *
+     * @throws IllegalArgumentException if a file's content is unusable
+     * @throws UncheckedIOException if a file cannot be read
+     */
+    public static TlsIdentity read(Path certificates, Path key) {
+        List<X509Certificate> chain = new PemFile(certificates).certificates();
+        PublicKey publicKey = chain.getFirst().getPublicKey();
+        PrivateKey privateKey = new PemFile(key).privateKey(publicKey);
+        if (privateKey == null || !isPair(privateKey, publicKey)) {
+            throw new IllegalArgumentException(
+                    "the key in %s does not belong to the first certificate in %s, which is for %s and has an %s key"
+                            .formatted(
+                                    key,
+                                    certificates,
+                                    chain.getFirst().getSubjectX500Principal(),
+                                    publicKey.getAlgorithm()));
+        }
+        warnUnlessValid(chain.getFirst(), certificates);
+        return new TlsIdentity(privateKey, List.copyOf(chain));
+    }
+
+    /** Omits the key. */
+    @Override
+    public String toString() {
+        return "TlsIdentity[" + chain.getFirst().getSubjectX500Principal() + "]";
+    }
+
+    private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) {
+        if (privateKey instanceof RSAKey a && publicKey instanceof RSAKey b) {
+            return a.getModulus().equals(b.getModulus());
+        }
+        try {
+            String algorithm = publicKey.getAlgorithm();
+            Signature signature =
+                    Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : algorithm);
+            signature.initSign(privateKey);
+            byte[] signed = signature.sign();
+            signature.initVerify(publicKey);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
+    /** Only warns, so that a restart does not shut out the clients that accept the certificate. */
+    private static void warnUnlessValid(X509Certificate certificate, Path file) {
+        try {
+            certificate.checkValidity();
+        } catch (CertificateException _) {
+            LOG.log(
+                    Level.WARNING,
+                    () ->
+                            "the certificate in %s is valid only from %s to %s; clients will refuse it"
+                                    .formatted(
+                                            file,
+                                            certificate.getNotBefore().toInstant(),
+                                            certificate.getNotAfter().toInstant()));
+        }
+    }
+}
