@@ -42,6 +42,7 @@
         <module>lz4</module>
         <module>server</module>
         <module>cluster</module>
+        <module>cluster-tests</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>
         <module>integrations/jcache</module>

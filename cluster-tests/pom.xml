@@ -1,0 +1,60 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.logkv</groupId>
+        <artifactId>logkv-parent</artifactId>
+        <version>${revision}</version>
+    </parent>
+
+    <artifactId>logkv-cluster-tests</artifactId>
+    <name>LogKV cluster tests</name>
+    <description>Tests of a cluster whose nodes are real processes, with faults and a history checker.</description>
+
+    <properties>
+        <!-- Only tests: there is nothing to publish. -->
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-cluster</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.jetbrains.lincheck</groupId>
+            <artifactId>lincheck</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
+    <profiles>
+        <!-- Faults of every kind in Linux namespaces, and the seeded bugs. See docs/testing.md. -->
+        <profile>
+            <id>faults</id>
+            <properties>
+                <logkv.cluster.faults>500</logkv.cluster.faults>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <logkv.cluster.faults>${logkv.cluster.faults}</logkv.cluster.faults>
+                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
+</project>

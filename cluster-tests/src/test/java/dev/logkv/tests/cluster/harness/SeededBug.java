@@ -1,0 +1,132 @@
+package dev.logkv.tests.cluster.harness;
+
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.ClusterProvider;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Replica;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.Enumeration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * A bug that the history checker must find. A node with the setting {@code bug} runs the real
+ * cluster module behind a provider that decorates its replicas.
+ */
+public enum SeededBug {
+    /** A write is acknowledged if its commit has not succeeded within a short time. */
+    REPLY_BEFORE_COMMIT {
+        @Override
+        CompletableFuture<Void> commit(Replica replica, Effects effects) {
+            CompletableFuture<Void> commit = replica.commit(effects);
+            return effects.buckets().isEmpty()
+                    ? commit
+                    : commit.exceptionally(_ -> null)
+                            .completeOnTimeout(null, 200, TimeUnit.MILLISECONDS);
+        }
+    },
+
+    /** A node that takes itself for the leader answers reads without asking the majority. */
+    LOCAL_READ {
+        @Override
+        CompletableFuture<Void> commit(Replica replica, Effects effects) {
+            return effects.buckets().isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : replica.commit(effects);
+        }
+    };
+
+    private static SeededBug installed;
+
+    abstract CompletableFuture<Void> commit(Replica replica, Effects effects);
+
+    /** Makes the service loader of the current thread find {@link Provider}. */
+    void install() {
+        installed = this;
+        ClassLoader loader =
+                new ClassLoader(SeededBug.class.getClassLoader()) {
+                    @Override
+                    public Enumeration<URL> getResources(String name) throws IOException {
+                        boolean isProvider = name.endsWith(ClusterProvider.class.getName());
+                        return super.getResources(isProvider ? "seeded-bug-provider" : name);
+                    }
+                };
+        Thread.currentThread().setContextClassLoader(loader);
+    }
+
+    /** Returns an object that passes all calls on, except those of the named methods. */
+    private static <T> T intercept(
+            Class<T> type, T target, Map<String, Function<Object, Object>> methods) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (proxy, method, arguments) -> {
+                            try {
+                                return switch (method.getName()) {
+                                    case "equals" -> proxy == arguments[0];
+                                    case String name when methods.containsKey(name) ->
+                                            methods.get(name).apply(arguments[0]);
+                                    default -> method.invoke(target, arguments);
+                                };
+                            } catch (InvocationTargetException e) {
+                                throw e.getCause();
+                            }
+                        }));
+    }
+
+    /** The real provider, with the installed bug in each replica. */
+    public static final class Provider implements ClusterProvider {
+        private final ClusterProvider real =
+                ServiceLoader.load(ClusterProvider.class, SeededBug.class.getClassLoader())
+                        .findFirst()
+                        .orElseThrow();
+        private final Map<Replica, Replica> decorated = new ConcurrentHashMap<>();
+
+        @Override
+        public Optional<NodeAddress> recordedAddress(Path directory) {
+            return real.recordedAddress(directory);
+        }
+
+        @Override
+        public Cluster open(NodeSettings settings) {
+            Cluster cluster = real.open(settings);
+            Function<Object, Object> start =
+                    observer -> {
+                        cluster.start(decorate((Cluster.Observer) observer));
+                        return null;
+                    };
+            return intercept(Cluster.class, cluster, Map.of("start", start));
+        }
+
+        private Cluster.Observer decorate(Cluster.Observer observer) {
+            Function<Object, Object> attach =
+                    replica -> {
+                        observer.attach(decorate((Replica) replica));
+                        return null;
+                    };
+            Function<Object, Object> detach =
+                    replica -> observer.detach(decorate((Replica) replica));
+            return intercept(
+                    Cluster.Observer.class, observer, Map.of("attach", attach, "detach", detach));
+        }
+
+        private Replica decorate(Replica replica) {
+            Function<Object, Object> commit =
+                    effects -> installed.commit(replica, (Effects) effects);
+            return decorated.computeIfAbsent(
+                    replica, _ -> intercept(Replica.class, replica, Map.of("commit", commit)));
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package dev.logkv.tests.cluster.harness;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A node's directory and address, and the process that runs it. One thread controls it. */
+public final class TestNode {
+    private final String name;
+    private final Host host;
+    private final Path log;
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private final List<String> jvmOptions = new ArrayList<>();
+    private volatile Process process;
+    private volatile boolean isPaused;
+
+    /** The id as of the last start. */
+    private volatile String id = "";
+
+    TestNode(String name, Host host, Path log) {
+        this.name = name;
+        this.host = host;
+        this.log = log;
+        set("bind", host.address()).set("port", host.port()).set("raftPort", host.raftPort());
+        settings.putAll(host.settings());
+    }
+
+    /** Sets one of {@link NodeMain}'s settings, for all later starts. */
+    public TestNode set(String setting, Object value) {
+        settings.put(setting, value.toString());
+        return this;
+    }
+
+    /** Adds an option of the JVM, for all later starts. */
+    public TestNode jvmOption(String option) {
+        jvmOptions.add(option);
+        return this;
+    }
+
+    /** Founds a cluster and waits until the node serves. */
+    public TestNode found(int shards) {
+        return launch("init=" + shards).awaitServing();
+    }
+
+    /** Joins a member's cluster and waits until the node serves, perhaps without replicas yet. */
+    public TestNode join(TestNode member) {
+        return launchJoining(member).awaitServing();
+    }
+
+    /** Starts a member again and waits until it serves. */
+    public TestNode restart() {
+        return launch().awaitServing();
+    }
+
+    /** Starts to join a member's cluster, without waiting. */
+    public TestNode launchJoining(TestNode member) {
+        return launch("join=" + member.host.address() + "," + member.host.port());
+    }
+
+    /** Starts the process without waiting, with more settings as {@code name=value}. */
+    public TestNode launch(String... more) {
+        assertThat(isRunning()).as("%s is running", this).isFalse();
+        var arguments = new ArrayList<>(List.of(directory().toString()));
+        settings.forEach((setting, value) -> arguments.add(setting + "=" + value));
+        arguments.addAll(List.of(more));
+        var command = new ArrayList<>(host.around());
+        command.addAll(NodeCommand.of(jvmOptions, arguments));
+        note("start " + arguments);
+        try {
+            process =
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                            .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        isPaused = false;
+        return this;
+    }
+
+    /**
+     * Waits until the node answers commands.
+     *
+     * @throws IllegalStateException with the end of its log, if it exits first
+     */
+    public TestNode awaitServing() {
+        id =
+                Await.value(
+                        () -> {
+                            if (!isRunning()) {
+                                throw new IllegalStateException(
+                                        this + " has exited:\n" + logTail());
+                            }
+                            Reply reply = call("CLUSTER", "MYID");
+                            assertThat(reply.isError()).as("%s replies %s", this, reply).isFalse();
+                            return reply.text();
+                        });
+        return this;
+    }
+
+    /** Waits until the process exits by itself, and returns its exit code. */
+    public int awaitExit() {
+        Await.until(() -> assertThat(isRunning()).as("%s is running", this).isFalse());
+        return process.exitValue();
+    }
+
+    /** Sends SIGKILL, if the node runs, and waits for the exit. */
+    public void kill() {
+        if (isRunning()) {
+            process.toHandle().destroyForcibly();
+            process.onExit().join();
+            note("SIGKILL");
+        }
+    }
+
+    /** Sends SIGTERM, waits for the exit and returns the exit code. */
+    public int terminate() {
+        note("SIGTERM");
+        process.toHandle().destroy();
+        return awaitExit();
+    }
+
+    /** Sends SIGSTOP. */
+    public void pause() {
+        isPaused = true;
+        signal("STOP");
+    }
+
+    /** Sends SIGCONT. */
+    public void resume() {
+        signal("CONT");
+        isPaused = false;
+    }
+
+    /** Kills the node and deletes its directory. */
+    public void wipe() {
+        kill();
+        Directories.delete(directory());
+    }
+
+    /** Sets the node's clock ahead of the real one, within moments and for all later starts. */
+    public void setClockOffset(Duration offset) {
+        set("clockOffset", offset.toMillis());
+        note("clock offset " + offset);
+        try {
+            if (isRunning()) {
+                process.getOutputStream().write((offset.toMillis() + "\n").getBytes(UTF_8));
+                process.getOutputStream().flush();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Opens a connection, which the caller closes. */
+    public Connection connect() {
+        return connect(Duration.ofSeconds(30));
+    }
+
+    /** Opens a connection with a timeout for each read. */
+    public Connection connect(Duration timeout) {
+        return new Connection(address(), host.settings().getOrDefault("password", ""), timeout);
+    }
+
+    /** Runs a command on a new connection to this node. */
+    public Reply call(Object... arguments) {
+        try (Connection connection = connect()) {
+            return connection.call(arguments);
+        }
+    }
+
+    /** Runs a command whose arguments are separated by spaces, and returns its reply as text. */
+    public String run(String command) {
+        return call((Object[]) command.split(" ")).toString();
+    }
+
+    public ClusterStatus status() {
+        return ClusterStatus.parse(call("CLUSTER", "STATUS").toString());
+    }
+
+    public boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
+    public Host host() {
+        return host;
+    }
+
+    public InetSocketAddress address() {
+        return new InetSocketAddress(host.address(), host.port());
+    }
+
+    public Path directory() {
+        return host.directory();
+    }
+
+    /** Returns the directory of a shard's store. */
+    public Path store(int shard) {
+        return directory().resolve("shards/" + shard + "/store");
+    }
+
+    /** Returns the output of all processes of this node so far. */
+    public String log() {
+        try {
+            return Files.exists(log) ? Files.readString(log, ISO_8859_1) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    private String logTail() {
+        String all = log();
+        return all.substring(Math.max(0, all.length() - 4_000));
+    }
+
+    private void signal(String signal) {
+        note("SIG" + signal);
+        Programs.run("sh", "-c", "kill -" + signal + " " + pid());
+    }
+
+    private void note(String event) {
+        try {
+            Files.writeString(
+                    log,
+                    "== " + Instant.now() + " " + event + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
