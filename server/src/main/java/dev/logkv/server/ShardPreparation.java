@@ -5,9 +5,9 @@ import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.server.keyspace.Database;
-import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.StoreCommitter;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Makes a store ready to be served as a shard of a cluster. */
 final class ShardPreparation {
@@ -44,7 +45,7 @@ final class ShardPreparation {
     static void run(LogKV store) {
         var overlay = new Overlay(store, Long.MAX_VALUE);
         Layout.initialize(overlay);
-        var keyspace = new Keyspace(overlay, new SplittableRandom());
+        var keyspace = new Keyspace(overlay, new SplittableRandom(), 0);
         for (int index = 1; index < Keyspace.DATABASES; index++) {
             long keys = keyspace.database(index).counts().keys();
             if (keys > 0) {
@@ -52,7 +53,7 @@ final class ShardPreparation {
                 throw new IllegalStateException(
                         String.format(
                                 Locale.ROOT,
-                                "database %d has %,d keys, but a cluster has only database 0; nothing was changed. Move or delete them first",
+                                "database %d has keys (%,d), but a cluster has only database 0; nothing was changed. Move or delete them first",
                                 index,
                                 keys));
             }
@@ -66,39 +67,49 @@ final class ShardPreparation {
     }
 
     private void warnOfLargeValues(Database database) {
-        for (String name : database.keyspace().overlay().bucketNames()) {
-            check(name, database);
-        }
+        database.scan(
+                0,
+                Long.MAX_VALUE,
+                item -> {
+                    if (item.type() == Type.STRING) {
+                        check(item.size(), () -> "the key '" + Text.excerpt(item.name()) + "'");
+                    }
+                });
+        Overlay overlay = database.keyspace().overlay();
+        overlay.drain(); // releases the cursor
+        overlay.bucketNames().stream()
+                .filter(name -> !name.equals(Layout.KEYS))
+                .sorted()
+                .forEach(this::checkBucket);
         if (largeValues > 0) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     String.format(
                             Locale.ROOT,
-                            "values larger than the %,d bytes that one command can write in a cluster: %,d, such as %s. They can be read, replaced and deleted, but not modified or copied",
+                            "values larger than the %,d bytes that one command can write in a cluster: %,d, such as %s. They can be read and deleted, but not copied or written again at that size",
                             COMMAND_BYTES_MAX,
                             largeValues,
                             String.join(", ", examples)));
         }
     }
 
-    private void check(String bucket, Database database) {
+    private void checkBucket(String bucket) {
         try (Cursor cursor = store.bucket(bucket).scan(Range.all())) {
             while (cursor.next()) {
-                if (cursor.valueSegment().byteSize() > COMMAND_BYTES_MAX
-                        && largeValues++ < EXAMPLES_MAX) {
-                    examples.add(describe(bucket, cursor, database));
-                }
+                check(cursor.valueSegment().byteSize(), () -> describe(bucket, cursor.key()));
             }
         }
     }
 
-    private static String describe(String bucket, Cursor cursor, Database database) {
-        if (bucket.equals(Layout.KEYS)) {
-            byte[] name = Item.ofEntry(database, cursor.key(), cursor.value()).name();
-            return "the key '" + Text.excerpt(name) + "'";
+    private void check(long valueBytes, Supplier<String> description) {
+        if (valueBytes > COMMAND_BYTES_MAX && largeValues++ < EXAMPLES_MAX) {
+            examples.add(description.get());
         }
+    }
+
+    private static String describe(String bucket, byte[] key) {
         return Layout.isReserved(bucket)
                 ? "an element of a collection"
-                : "'" + Text.excerpt(cursor.key()) + "' in the bucket '" + bucket + "'";
+                : "'" + Text.excerpt(key) + "' in the bucket '" + bucket + "'";
     }
 }

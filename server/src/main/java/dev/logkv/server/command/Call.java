@@ -164,6 +164,13 @@ public final class Call {
         return keyspace.database((int) number);
     }
 
+    /** Fails on a node of a cluster, which has only database 0. */
+    public void refuseInCluster(String subject) {
+        if (keyspace.isClustered()) {
+            throw new CommandException("ERR " + subject + " is not allowed in cluster mode");
+        }
+    }
+
     /** Parses the timeout of a blocking command, which is in seconds, into milliseconds. */
     public long timeoutMillis(int index) {
         double millis =

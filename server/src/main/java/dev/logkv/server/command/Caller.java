@@ -8,4 +8,7 @@ public interface Caller {
 
     /** Returns the selected database. */
     int database();
+
+    /** Returns the slot with which {@code SCAN} continues after the current shard; 0 if none. */
+    int nextScanSlot();
 }

@@ -88,6 +88,10 @@ public final class Command {
         return flags.contains(flag);
     }
 
+    public boolean changesSubscriptions() {
+        return group == Group.PUBSUB && scope == Scope.CONNECTION;
+    }
+
     public KeyPositions keys() {
         return keys;
     }

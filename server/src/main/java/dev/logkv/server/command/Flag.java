@@ -6,6 +6,8 @@ public enum Flag {
     READONLY,
     /** It may change data. */
     WRITE,
+    /** It works on all keys or buckets of a store, and thus on several shards of a cluster. */
+    ALL_KEYS,
     /** It may add data, and is therefore refused on a full disk. */
     GROWS,
     /** It sends a message to subscribers, and therefore waits during a pause of writes. */

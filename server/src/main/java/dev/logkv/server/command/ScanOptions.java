@@ -24,7 +24,11 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
 
     /** Parses a cursor, an unsigned 64-bit number. Valid ones are below 2^53. */
     public static long cursor(Call call, int index) {
-        String text = Text.excerpt(call.argument(index));
+        return cursor(call.argument(index));
+    }
+
+    public static long cursor(byte[] argument) {
+        String text = Text.excerpt(argument);
         if (text.isEmpty()) {
             return 0;
         }

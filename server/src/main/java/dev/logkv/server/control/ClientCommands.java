@@ -137,6 +137,6 @@ public final class ClientCommands {
         String error =
                 reason.equals("ERROR") ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null;
         Client client = executor.clients().find(call.integer(2));
-        call.reply().integer(client != null && executor.blocked().interrupt(client, error));
+        call.reply().integer(client != null && executor.interrupt(client, error));
     }
 }

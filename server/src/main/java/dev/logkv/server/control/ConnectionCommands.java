@@ -120,6 +120,9 @@ public final class ConnectionCommands {
     }
 
     private static void select(Call call) {
+        if (call.keyspace().isClustered() && call.integer(1) != 0) {
+            call.refuseInCluster("SELECT");
+        }
         Client.of(call).select(call.database(1, Numbers.NOT_AN_INTEGER).index());
         call.reply().ok();
     }

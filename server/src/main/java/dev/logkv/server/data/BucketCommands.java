@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.keyspace.Layout;
@@ -54,7 +55,9 @@ public final class BucketCommands {
                 -2,
                 "bucket " + BOUNDS + " [AFTER key] [REV] [LIMIT count]",
                 BucketCommands::scan);
-        group.read("kv.buckets", 1, "", BucketCommands::buckets).with(KeyPositions.NONE);
+        group.read("kv.buckets", 1, "", BucketCommands::buckets)
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
     }
 
     private static void put(Call call) {
@@ -167,7 +170,7 @@ public final class BucketCommands {
         call.reply()
                 .bulks(
                         names.stream()
-                                .filter(name -> !Layout.isReserved(name))
+                                .filter(name -> !call.keyspace().isReserved(name))
                                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
                                 .sorted(Arrays::compareUnsigned)
                                 .toList());
@@ -190,8 +193,12 @@ public final class BucketCommands {
         } catch (CharacterCodingException e) {
             throw new CommandException("ERR the bucket name is not valid UTF-8");
         }
-        if (Layout.isReserved(name)) {
-            throw new CommandException("ERR the bucket '" + name + "' is reserved for Redis keys");
+        if (call.keyspace().isReserved(name)) {
+            throw new CommandException(
+                    "ERR the bucket '"
+                            + name
+                            + "' is reserved for "
+                            + (Layout.isReserved(name) ? "Redis keys" : "the cluster"));
         }
         return call.keyspace().overlay().bucket(name).at(call.now());
     }

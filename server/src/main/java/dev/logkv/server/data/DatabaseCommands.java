@@ -2,10 +2,12 @@ package dev.logkv.server.data;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.ScanOptions;
-import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import java.util.Set;
@@ -22,42 +24,55 @@ public final class DatabaseCommands {
                         -2,
                         "cursor [MATCH pattern] [COUNT count] [TYPE type]",
                         DatabaseCommands::scan)
-                .with(KeyPositions.NONE);
-        group.read("keys", 2, "pattern", DatabaseCommands::keys).with(KeyPositions.NONE);
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
+        group.read("keys", 2, "pattern", DatabaseCommands::keys)
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
         group.read("randomkey", 1, "", call -> call.reply().bulk(call.database().randomKey()))
-                .with(KeyPositions.NONE);
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
         group = table.group(Group.SERVER);
         group.read("dbsize", 1, "", call -> call.reply().integer(call.database().counts().keys()))
-                .with(KeyPositions.NONE);
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
         group.write(
                         "flushdb",
                         -1,
                         "[ASYNC | SYNC]",
                         call -> flush(call, call.database().index(), 1))
-                .with(KeyPositions.NONE);
-        group.write("flushall", -1, "[ASYNC | SYNC]", call -> flush(call, 0, Keyspace.DATABASES))
-                .with(KeyPositions.NONE);
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
+        group.write(
+                        "flushall",
+                        -1,
+                        "[ASYNC | SYNC]",
+                        call -> flush(call, 0, call.keyspace().databaseCount()))
+                .with(KeyPositions.NONE)
+                .with(Flag.ALL_KEYS);
         group.write("swapdb", 3, "index1 index2", DatabaseCommands::swap).with(KeyPositions.NONE);
     }
 
     private static void scan(Call call) {
         long cursor = ScanOptions.cursor(call, 1);
         ScanOptions options = ScanOptions.parse(call, 2, true);
-        ScanOptions.replyPage(
-                call.reply(),
-                page ->
-                        call.database()
-                                .scan(
-                                        cursor,
-                                        options.count(),
-                                        item -> {
-                                            if (options.matches(item.name())
-                                                    && (options.type() == null
-                                                            || options.type()
-                                                                    .equals(item.type().name()))) {
-                                                page.accept(item.name());
-                                            }
-                                        }));
+        ScanOptions.replyPage(call.reply(), page -> scan(call, cursor, options, page));
+    }
+
+    /** Passes the names of a page on, and returns the next cursor, which may be another shard's. */
+    private static long scan(Call call, long cursor, ScanOptions options, Consumer<byte[]> page) {
+        Consumer<Item> visitor =
+                item -> {
+                    if (options.matches(item.name())
+                            && (options.type() == null
+                                    || options.type().equals(item.type().name()))) {
+                        page.accept(item.name());
+                    }
+                };
+        long next = call.database().scan(cursor, options.count(), visitor);
+        return next == 0 && Database.isCursor(cursor)
+                ? Database.cursorOf(call.caller().nextScanSlot())
+                : next;
     }
 
     private static void keys(Call call) {
@@ -87,6 +102,7 @@ public final class DatabaseCommands {
     }
 
     private static void swap(Call call) {
+        call.refuseInCluster("SWAPDB");
         String firstInvalid = "ERR invalid first DB index";
         String secondInvalid = "ERR invalid second DB index";
         call.integer(1, Integer.MIN_VALUE, Integer.MAX_VALUE, firstInvalid);

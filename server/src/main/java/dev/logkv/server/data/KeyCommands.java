@@ -96,6 +96,9 @@ public final class KeyCommands {
                 default -> throw CommandException.syntax();
             }
         }
+        if (database.index() != 0) {
+            call.refuseInCluster("Copying to another database");
+        }
         Item source = call.item(1);
         Item target = other(source, database, call.argument(2));
         boolean copies = source.exists() && (replaces || !target.exists());
@@ -107,6 +110,7 @@ public final class KeyCommands {
     }
 
     private static void move(Call call) {
+        call.refuseInCluster("MOVE");
         Database database = call.database(2, Numbers.NOT_AN_INTEGER);
         Item source = call.item(1);
         Item target = other(source, database, source.name());

@@ -82,6 +82,14 @@ public final class SortCommand {
         return index;
     }
 
+    private SortPattern pattern(int index) {
+        var pattern = new SortPattern(call.argument(index));
+        if (call.keyspace().isPartial() && !pattern.staysInSlotOf(call.argument(1))) {
+            throw CommandException.crossSlot();
+        }
+        return pattern;
+    }
+
     /** Parses the option at an index, and returns the index of its last argument. */
     private int parseOption(int index) {
         int last = index;
@@ -89,9 +97,9 @@ public final class SortCommand {
             case "ASC" -> descending = false;
             case "DESC" -> descending = true;
             case "ALPHA" -> alpha = true;
-            case "GET" -> gets.add(new SortPattern(call.argument(++last)));
+            case "GET" -> gets.add(pattern(++last));
             case "BY" -> {
-                by = new SortPattern(call.argument(++last));
+                by = pattern(++last);
                 sorts &= by.namesKeys();
             }
             case "LIMIT" -> {

@@ -2,6 +2,7 @@ package dev.logkv.server.data;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
@@ -37,6 +38,11 @@ final class SortPattern {
 
     boolean namesKeys() {
         return prefix != null;
+    }
+
+    /** Returns whether the keys that it names are certain to be in the slot of a key. */
+    boolean staysInSlotOf(byte[] key) {
+        return prefix == null || (Slots.hasTag(prefix) && Slots.of(prefix) == Slots.of(key));
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -14,8 +15,8 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The clients that wait for keys, in the order in which they started to wait. */
-public final class BlockedClients {
+/** The clients of a lane that wait for keys, in the order in which they started to wait. */
+final class BlockedClients {
 
     /** A blocked request. The timer is null if it waits forever. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -26,37 +27,43 @@ public final class BlockedClients {
     record Resumption(Client client, Blocked blocked, Key key) {}
 
     private final Executor executor;
-    private final Outbox outbox;
+    private final Lane lane;
     private final Map<Key, LinkedHashSet<Client>> byKey = new HashMap<>();
 
     /** The keys with waiting clients that have changed, oldest change first. */
     private final LinkedHashSet<Key> changed = new LinkedHashSet<>();
 
-    BlockedClients(Executor executor, Outbox outbox) {
+    private final Set<Client> all = new LinkedHashSet<>();
+
+    /** The clients whose timeout has passed. They wait until a round replies. */
+    private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
+
+    BlockedClients(Executor executor, Lane lane) {
         this.executor = executor;
-        this.outbox = outbox;
+        this.lane = lane;
     }
 
-    /**
-     * Ends a client's wait, with a reply after the current command. Returns whether it waited.
-     *
-     * @param error null for the reply of a timeout
-     */
-    public boolean interrupt(Client client, @Nullable String error) {
+    /** Implements {@link Executor#interrupt}. */
+    boolean interrupt(Client client, @Nullable String error) {
         if (!remove(client)) {
             return false;
         }
-        executor.rounds()
+        executor.lanes()
                 .submit(
-                        () -> {
+                        client,
+                        outbox -> {
                             if (error == null) {
                                 outbox.reply(client, ReplyBuffer::nilArray);
                             } else {
                                 outbox.error(client, error);
                             }
-                            executor.rounds().wake(client);
+                            executor.lanes().wake(client);
                         });
         return true;
+    }
+
+    boolean isEmpty() {
+        return all.isEmpty();
     }
 
     void block(Client client, Call call, Call.Wait condition) {
@@ -64,9 +71,9 @@ public final class BlockedClients {
         Future<?> timer =
                 condition.timeoutMillis() == 0
                         ? null
-                        : executor.schedule(
-                                () -> interrupt(client, null), condition.timeoutMillis());
+                        : executor.schedule(() -> expire(client), condition.timeoutMillis());
         client.blocked = new Blocked(call.command(), request, condition, timer);
+        all.add(client);
         client.beginWait(request, condition.keys().size());
         for (Key key : condition.keys()) {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
@@ -80,6 +87,8 @@ public final class BlockedClients {
             return false;
         }
         client.blocked = null;
+        all.remove(client);
+        timedOut.remove(client);
         client.endWait();
         if (blocked.timer() != null) {
             blocked.timer().cancel(false);
@@ -106,6 +115,28 @@ public final class BlockedClients {
         changed.addAll(byKey.keySet());
     }
 
+    /** Ends all waits, and has their requests routed again. */
+    void rerouteAll() {
+        for (Client client : List.copyOf(all)) {
+            client.heldRequest = Objects.requireNonNull(client.blocked).request();
+            remove(client);
+            executor.lanes().wake(client);
+        }
+        changed.clear();
+    }
+
+    /** A timeout says that the keys are not ready, so those that have changed are checked first. */
+    boolean mayTimeOut() {
+        return !timedOut.isEmpty() && !mayResume();
+    }
+
+    /** Ends the wait of the next client whose timeout has passed, and returns it. */
+    Client nextTimedOut() {
+        Client client = timedOut.getFirst();
+        remove(client);
+        return client;
+    }
+
     /** Returns whether {@link #next} should be called, which it must not be during a pause. */
     boolean mayResume() {
         return !changed.isEmpty() && !executor.pause().isActive();
@@ -129,5 +160,10 @@ public final class BlockedClients {
             changed.remove(key);
         }
         return null;
+    }
+
+    private void expire(Client client) {
+        timedOut.add(client);
+        lane.scheduleRound();
     }
 }

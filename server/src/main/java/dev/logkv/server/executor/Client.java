@@ -40,8 +40,28 @@ public final class Client implements Caller {
     private long lastMutedRequest = -1;
 
     // The executor's bookkeeping.
-    /** Whether it is in the queue of clients that may have a request. */
+    /** The lane that it was in last; see {@link Lanes#of}. */
+    Lane lane;
+
+    /** The lane to which it moves at the end of its turn, if any. */
+    @Nullable Lane nextLane;
+
+    /** Whether it is in its lane's queue of clients that may have a request, or about to leave. */
     boolean ready;
+
+    /** The number of jobs that its lane has for it. */
+    int jobs;
+
+    /** Identifies the round that has its latest reply. */
+    @Nullable Object round;
+
+    /** The slot by which the current request was routed to its lane. */
+    int slot = Router.NO_SLOT;
+
+    int nextScanSlot;
+
+    /** The progress of its current request, if that runs on several shards. */
+    @Nullable Gather gather;
 
     /** Whether it runs no more requests. It may still have output to send. */
     boolean ended;
@@ -59,7 +79,7 @@ public final class Client implements Caller {
     /** What it waits for in a blocking command. */
     BlockedClients.@Nullable Blocked blocked;
 
-    /** The request that a pause has held back, which is the next to run. */
+    /** The request that could not run yet, which is the next to run. */
     byte @Nullable [][] heldRequest;
 
     /** The heap size of the request that waits, with its keys' registrations; 0 if none does. */
@@ -82,6 +102,7 @@ public final class Client implements Caller {
         this.connectedMillis = connectedMillis;
         this.activeMillis = connectedMillis;
         this.executor = executor;
+        this.lane = executor.lanes().home();
         this.transport = transport;
         this.parser = parser;
         this.authenticated = authenticated;
@@ -100,7 +121,7 @@ public final class Client implements Caller {
     /** Learns that no more input will come. The requests that have arrived still run. */
     public void inputEnded() {
         inputEnded = true;
-        executor.rounds().wake(this);
+        executor.lanes().wake(this);
     }
 
     /** Learns that the transport has sent or discarded some output. */
@@ -154,6 +175,11 @@ public final class Client implements Caller {
     @Override
     public int database() {
         return database;
+    }
+
+    @Override
+    public int nextScanSlot() {
+        return nextScanSlot;
     }
 
     public void select(int index) {
@@ -283,6 +309,12 @@ public final class Client implements Caller {
             }
         }
         return request;
+    }
+
+    /** Ends its turn, after which a request is routed again in another lane. */
+    void moveTo(Lane next, byte[][] request) {
+        nextLane = next;
+        heldRequest = request;
     }
 
     /** Starts to wait with a request, for which the server has registered a number of keys. */

@@ -4,16 +4,18 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.executor.Outbox.Dependence;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.spi.Committer;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dispatcher {
     private final Executor executor;
-    private final Keyspace keyspace;
-    private final Overlay overlay;
-    private final Committer committer;
-    private final Outbox outbox;
     private final Failures failures;
     private final CommandTimer timer;
     private final KeyEvents keyEvents;
 
     /** Reverses the changes of the running commands to the server's own state, last first. */
     private final List<Runnable> undoLog = new ArrayList<>();
+
+    private @Nullable Lane lane;
+    private boolean roundUsedData;
+    private boolean commandWrote;
 
     /** Whether the round has writes other than the deletion of expired keys. */
     private boolean roundHasWrites;
@@ -45,21 +47,11 @@ public final class Dispatcher {
     /** What the running command replies with later, if it does. */
     private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
 
-    Dispatcher(
-            Executor executor,
-            Committer committer,
-            Outbox outbox,
-            Failures failures,
-            CommandTimer timer,
-            KeyEvents keyEvents) {
+    Dispatcher(Executor executor) {
         this.executor = executor;
-        this.keyspace = executor.keyspace();
-        this.overlay = keyspace.overlay();
-        this.committer = committer;
-        this.outbox = outbox;
-        this.failures = failures;
-        this.timer = timer;
-        this.keyEvents = keyEvents;
+        this.failures = executor.failures();
+        this.timer = executor.timer();
+        this.keyEvents = new KeyEvents(executor);
     }
 
     /**
@@ -69,11 +61,12 @@ public final class Dispatcher {
      * @throws CommandException if the error must undo the outer command too
      */
     public void runNested(Client client, Command command, byte[][] request) {
+        Outbox outbox = lane().outbox();
         ReplyBuffer reply = outbox.replies();
         int from = reply.position();
         isNested = true;
         try {
-            invoke(new Call(command, request, client, keyspace, reply, null));
+            invoke(new Call(command, request, client, lane().keyspace(), reply, null));
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
                 throw e;
@@ -95,7 +88,7 @@ public final class Dispatcher {
     public <T extends @Nullable Object> void replyLater(
             Supplier<CompletableFuture<T>> operation, BiConsumer<ReplyBuffer, T> writer) {
         if (isNested) {
-            throw new CommandException("ERR Command not allowed inside a transaction");
+            throw CommandException.notInTransaction();
         }
         laterReply = operation.get().thenApply(result -> reply -> writer.accept(reply, result));
     }
@@ -105,8 +98,25 @@ public final class Dispatcher {
         undoLog.add(action);
     }
 
-    void beginRound() {
+    /** Starts a round. Rounds of different lanes overlap only in their commits. */
+    void beginRound(Lane next) {
+        lane = next;
         roundHasWrites = false;
+        roundUsedData = false;
+    }
+
+    /** Returns the lane whose round is running. */
+    Lane lane() {
+        return Objects.requireNonNull(lane);
+    }
+
+    /** Returns whether the round has used a leader's data, which only a commit can confirm. */
+    boolean roundUsedData() {
+        return roundUsedData;
+    }
+
+    Type typeOf(Key key) {
+        return keyEvents.typeOf(lane(), key);
     }
 
     void dispatch(Client client, byte[][] request) {
@@ -117,18 +127,29 @@ public final class Dispatcher {
             client.lastCommand = command;
             check(client, command, request);
         } catch (CommandException e) {
-            reject(client, command, e.reply());
+            reject(
+                    client,
+                    command,
+                    command != null && Transaction.isExec(command)
+                            ? "EXECABORT Transaction discarded because of: "
+                                    + e.reply().replaceFirst("^ERR ", "")
+                            : e.reply());
             return;
         }
-        if (executor.pause().hold(client, command, request)) {
+        if (executor.pause().hold(client, command, request) || !route(client, command, request)) {
             return;
         }
-        if (transaction != null && !command.has(Flag.NOT_QUEUED)) {
+        if (transaction != null && Transaction.queues(client, command)) {
             transaction.add(command, request);
-            outbox.reply(client, reply -> reply.status("QUEUED"));
+            lane().outbox().reply(client, reply -> reply.status("QUEUED"));
         } else {
             runOutermost(client, command, request, null);
         }
+    }
+
+    /** Replies to a blocked command whose timeout has passed. */
+    void timeOut(Client client) {
+        lane().outbox().reply(client, ReplyBuffer::nilArray, dependenceOnLeader(client, false));
     }
 
     /** Runs a blocked command again, whose key is ready. */
@@ -142,6 +163,8 @@ public final class Dispatcher {
      * @return whether it has succeeded
      */
     boolean runInternal(Runnable work) {
+        Keyspace keyspace = lane().keyspace();
+        Overlay overlay = keyspace.overlay();
         overlay.begin();
         try {
             work.run();
@@ -152,8 +175,8 @@ public final class Dispatcher {
             failures.ofCommand(e);
             return false;
         }
-        outbox.setDependent(true);
-        keyEvents.handle(null);
+        lane().outbox().setDependence(Dependence.PENDING_WRITES);
+        keyEvents.handle(lane(), null);
         return true;
     }
 
@@ -184,48 +207,77 @@ public final class Dispatcher {
         if (command != null && Transaction.isExec(command)) {
             client.setTransaction(null);
             executor.watches().unwatch(client);
-            outbox.error(
-                    client,
-                    "EXECABORT Transaction discarded because of: "
-                            + error.replaceFirst("^ERR ", ""));
-            return;
-        }
-        if (transaction != null) {
+        } else if (transaction != null) {
             transaction.fail();
         }
-        outbox.error(client, error);
+        lane().outbox().error(client, error);
+    }
+
+    /** Returns whether a request is for the current lane. */
+    private boolean route(Client client, Command command, byte[][] request) {
+        Router router = executor.router();
+        try {
+            return router == null || router.admit(lane(), client, command, request);
+        } catch (CommandException e) {
+            reject(client, command, e.reply());
+            return false;
+        }
     }
 
     private void runOutermost(
             Client client, Command command, byte[][] request, @Nullable Key readyKey) {
+        Lane current = lane();
+        Keyspace keyspace = current.keyspace();
+        Outbox outbox = current.outbox();
         ReplyBuffer reply = outbox.replies();
         int from = outbox.begin(client);
-        long accesses = overlay.accesses();
+        long accesses = keyspace.overlay().accesses();
+        long hits = keyspace.hits();
+        long misses = keyspace.misses();
         var call = new Call(command, request, client, keyspace, reply, readyKey);
         Call.Wait wait = null;
+        commandWrote = false;
+        laterReply = null;
         try {
             invoke(call);
             wait = call.requestedWait();
         } catch (CommandException e) {
+            commandWrote = false;
             outbox.replaceWithError(from, e.reply());
         }
         undoLog.clear();
-        executor.statistics().addLookups(keyspace.hits(), keyspace.misses());
-        boolean usedPendingWrites = overlay.accesses() != accesses;
-        outbox.setDependent(roundHasWrites && usedPendingWrites);
+        executor.statistics().add(Statistics.Counter.KEYSPACE_HITS, keyspace.hits() - hits);
+        executor.statistics().add(Statistics.Counter.KEYSPACE_MISSES, keyspace.misses() - misses);
+        Dependence onLeader = dependenceOnLeader(client, commandWrote);
+        Dependence dependence =
+                onLeader == null && keyspace.overlay().accesses() != accesses
+                        ? Dependence.PENDING_WRITES
+                        : onLeader;
+        // A reply is right even if an expired key is not deleted, but that key's event is not.
+        outbox.setDependence(roundHasWrites ? dependence : onLeader);
         if (laterReply != null) {
             reply.truncate(from);
             awaitReply(client, request, laterReply);
-            laterReply = null;
-        } else if (wait == null) {
-            outbox.end(client, command, from);
-        } else {
+        } else if (wait != null) {
             reply.truncate(from);
-            executor.blocked().block(client, call, wait);
+            current.blocked().block(client, call, wait);
+        } else if (client.gather != null) {
+            outbox.endPart(client, client.gather, from);
+            client.moveTo(executor.lanes().home(), request);
+        } else {
+            outbox.end(client, command, from);
         }
-        // A reply is right even if an expired key is not deleted, but that key's event is not.
-        outbox.setDependent(usedPendingWrites);
-        keyEvents.handle(client);
+        outbox.setDependence(dependence);
+        keyEvents.handle(current, client);
+    }
+
+    /** In a cluster, every reply from a leader's data needs a commit, even an error or a null. */
+    private @Nullable Dependence dependenceOnLeader(Client client, boolean wrote) {
+        if (client.slot == Router.NO_SLOT || lane().isFollower()) {
+            return null;
+        }
+        roundUsedData = true;
+        return new Dependence(client.slot, wrote);
     }
 
     private void awaitReply(
@@ -234,28 +286,31 @@ public final class Dispatcher {
         var _ =
                 later.whenCompleteAsync(
                         (writer, failure) ->
-                                executor.rounds()
+                                executor.lanes()
                                         .submit(
-                                                () -> {
-                                                    client.endWait();
-                                                    if (failure == null) {
-                                                        outbox.reply(client, writer);
-                                                    } else {
-                                                        outbox.error(
-                                                                client,
-                                                                Text.utf8(
-                                                                        "ERR "
-                                                                                + Failures.unwrap(
-                                                                                                failure)
-                                                                                        .getMessage()));
-                                                    }
-                                                    executor.rounds().wake(client);
-                                                }),
+                                                client,
+                                                outbox -> endWait(client, outbox, writer, failure)),
                         executor.loop());
+    }
+
+    private void endWait(
+            Client client,
+            Outbox outbox,
+            Consumer<ReplyBuffer> writer,
+            @Nullable Throwable failure) {
+        client.endWait();
+        if (failure == null) {
+            outbox.reply(client, writer);
+        } else {
+            outbox.error(client, Text.utf8("ERR " + Failures.unwrap(failure).getMessage()));
+        }
+        executor.lanes().wake(client);
     }
 
     private void invoke(Call call) {
         Command command = call.command();
+        Keyspace keyspace = call.keyspace();
+        Overlay overlay = keyspace.overlay();
         List<KeyEvent> events = keyspace.events();
         int eventCount = events.size();
         int undoCount = undoLog.size();
@@ -267,7 +322,7 @@ public final class Dispatcher {
             command.run(call);
             executor.tracking().afterCommand(call);
             if (overlay.writes() != writes) {
-                afterWrites(command);
+                afterWrites(command, overlay);
             }
             overlay.release();
         } catch (RuntimeException | Error e) {
@@ -284,13 +339,14 @@ public final class Dispatcher {
         }
     }
 
-    private void afterWrites(Command command) {
+    private void afterWrites(Command command, Overlay overlay) {
         if (command.has(Flag.GROWS)) {
-            if (!committer.hasRoomFor(overlay.bytes())) {
+            if (!lane().committer().hasRoomFor(overlay.bytes())) {
                 throw Failures.diskFull();
             }
             overlay.markGrowing();
         }
-        roundHasWrites |= command.has(Flag.WRITE);
+        commandWrote |= command.has(Flag.WRITE);
+        roundHasWrites |= commandWrote;
     }
 }

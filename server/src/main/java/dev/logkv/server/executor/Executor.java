@@ -12,11 +12,9 @@ import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.storage.Overlay;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,27 +22,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's state in memory, and the entry point for transports and commands. Requests run in
- * {@link Rounds}. All methods must be called on the event loop, unless they say otherwise.
+ * {@link Lanes}. All methods must be called on the event loop, unless they say otherwise.
  */
 public final class Executor {
     private final ScheduledExecutorService loop;
     private final @Nullable Cluster cluster;
-    private final List<Replica> replicas = new CopyOnWriteArrayList<>();
+    private final int shards;
     private final Limits limits;
     private final @Nullable Password password;
     private final WallClock clock;
-    private final Keyspace keyspace;
     private final CommandTable commands = new CommandTable();
     private final Watches watches = new Watches();
     private final Statistics statistics = new Statistics();
+    private final Failures failures = new Failures();
     private final SlowLog slowLog;
+    private final CommandTimer timer;
     private final Clients clients;
-    private final PubSub pubSub;
-    private final BlockedClients blocked;
+    private final PubSub pubSub = new PubSub(this);
     private final Tracking tracking;
     private final Pause pause = new Pause(this);
-    private final Rounds rounds;
-    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    private final ClusterObserver observer = new ClusterObserver(this);
+    private final @Nullable Router router;
+    private final Dispatcher dispatcher;
+    private final Lanes lanes;
     private long lastClientId;
 
     /**
@@ -62,7 +62,7 @@ public final class Executor {
             Limits limits,
             @Nullable Password password) {
         this(store, committer, null, loop, time, limits, password);
-        Layout.initialize(keyspace.overlay());
+        Layout.initialize(keyspace().overlay());
     }
 
     /** Creates the executor of a cluster's node. {@link #start} also starts the cluster. */
@@ -88,33 +88,28 @@ public final class Executor {
         this.limits = limits;
         this.password = password;
         this.clock = new WallClock(time);
-        long roundBytesMax = Rounds.bytesMax(committer, limits);
-        var overlay =
-                new Overlay(
-                        store,
-                        Math.min(limits.commandBytesMax(), committer.bytesMax() - roundBytesMax));
-        this.keyspace = new Keyspace(overlay, new SplittableRandom());
+        this.shards = cluster == null ? 0 : cluster.topology().shards().size();
         this.slowLog = new SlowLog(limits.commandBytesMax());
+        this.timer = new CommandTimer(statistics, slowLog);
         this.clients = new Clients(limits, statistics, this::end);
-        var outbox = new Outbox(clients, statistics, limits.commandBytesMax());
-        this.pubSub = new PubSub(outbox);
-        this.blocked = new BlockedClients(this, outbox);
-        this.tracking = new Tracking(clients, pubSub, outbox, limits.commandBytesMax());
-        this.rounds = new Rounds(this, loop, committer, clock, outbox);
+        this.tracking = new Tracking(this, limits.commandBytesMax());
+        this.router = cluster == null ? null : new Router(this, cluster);
+        this.dispatcher = new Dispatcher(this);
+        this.lanes = new Lanes(this, store, committer);
     }
 
     /** Commits the layout marker of a new keyspace, and starts the expiry sweep. */
     public void start() {
         statistics.start(commands);
-        rounds.start();
+        lanes.start();
         if (cluster != null) {
-            cluster.start(new ClusterObserver(replicas, ended));
+            cluster.start(observer);
         }
     }
 
     /** Registers a connection. If it cannot be served, it gets an error and is closed. */
     public Client connect(Transport transport) {
-        boolean stopping = rounds.isStopping();
+        boolean stopping = lanes.isStopping();
         var client =
                 new Client(
                         ++lastClientId,
@@ -142,15 +137,16 @@ public final class Executor {
 
     /**
      * Runs no further requests. The result completes when the last round has been committed and its
-     * replies have been passed to the transports. Any thread may call this.
+     * replies have been passed to the transports. A node of a cluster first redirects its clients
+     * for a moment. Any thread may call this.
      */
     public CompletableFuture<@Nullable Void> stop() {
-        return rounds.stop();
+        return lanes.stop();
     }
 
     /** Completes when the cluster has removed this node; fails if the node cannot continue. */
     public CompletableFuture<@Nullable Void> ended() {
-        return ended;
+        return observer.ended();
     }
 
     /** Returns the cluster, or null for a standalone server. Any thread may call this. */
@@ -163,12 +159,12 @@ public final class Executor {
      * are their stores certain to be open.
      */
     public List<Replica> replicas() {
-        return replicas.stream().sorted(Comparator.comparingInt(Replica::shard)).toList();
+        return observer.replicas();
     }
 
     /** Returns the number of keys that a replica has applied. */
     public static Database.Counts counts(Replica replica) {
-        return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom())
+        return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)
                 .database(0)
                 .counts();
     }
@@ -177,12 +173,13 @@ public final class Executor {
         return commands;
     }
 
+    /** Returns the keyspace of a standalone server; on a node of a cluster, an empty one. */
     public Keyspace keyspace() {
-        return keyspace;
+        return lanes.home().keyspace();
     }
 
     public Dispatcher dispatcher() {
-        return rounds.dispatcher();
+        return dispatcher;
     }
 
     public Clients clients() {
@@ -195,10 +192,6 @@ public final class Executor {
 
     public PubSub pubSub() {
         return pubSub;
-    }
-
-    public BlockedClients blocked() {
-        return blocked;
     }
 
     public Tracking tracking() {
@@ -235,12 +228,44 @@ public final class Executor {
         tracking.set(client, null);
     }
 
+    /**
+     * Ends a client's wait for a key, with a reply after the current command. Returns whether it
+     * waited.
+     *
+     * @param error null for the reply of a timeout
+     */
+    public boolean interrupt(Client client, @Nullable String error) {
+        return client.lane.blocked().interrupt(client, error);
+    }
+
     ScheduledExecutorService loop() {
         return loop;
     }
 
-    Rounds rounds() {
-        return rounds;
+    Lanes lanes() {
+        return lanes;
+    }
+
+    /** Returns null for a standalone server. */
+    @Nullable Router router() {
+        return router;
+    }
+
+    /** Returns the number of the cluster's shards, or 0 for a standalone server. */
+    int shards() {
+        return shards;
+    }
+
+    WallClock clock() {
+        return clock;
+    }
+
+    Failures failures() {
+        return failures;
+    }
+
+    CommandTimer timer() {
+        return timer;
     }
 
     ScheduledFuture<?> schedule(Runnable task, long delayMillis) {
@@ -251,17 +276,17 @@ public final class Executor {
         statistics.add(Counter.TOTAL_NET_INPUT_BYTES, input.length);
         if (!client.ended) {
             client.parser.append(input);
-            rounds.limitInput(client);
-            rounds.wake(client);
+            lanes.limitInput(client);
+            lanes.wake(client);
         }
     }
 
     void sent(Client client, long bytes) {
         boolean hadBacklog = client.hasBacklog();
         clients.sent(client, bytes);
-        client.activeMillis = keyspace.now();
+        client.activeMillis = keyspace().now();
         if (hadBacklog) {
-            rounds.wake(client);
+            lanes.wake(client);
         }
     }
 
@@ -275,7 +300,11 @@ public final class Executor {
         client.parser.clear();
         client.heldRequest = null;
         pause.release(client);
-        blocked.remove(client);
+        client.gather = null;
+        client.lane.blocked().remove(client);
+        if (router != null) {
+            router.release(client);
+        }
         resetSession(client);
         clients.countInput(client);
     }

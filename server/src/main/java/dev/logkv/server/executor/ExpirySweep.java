@@ -50,9 +50,9 @@ final class ExpirySweep {
         visited = 0;
         nameBytes = 0;
         interrupted = false;
-        for (int i = 0; i < Keyspace.DATABASES && !interrupted; i++) {
+        for (int i = 0; i < keyspace.databaseCount() && !interrupted; i++) {
             sweep(keyspace.database(nextDatabase));
-            nextDatabase = (nextDatabase + 1) % Keyspace.DATABASES;
+            nextDatabase = (nextDatabase + 1) % keyspace.databaseCount();
         }
         previousRunMillis = keyspace.now();
         return interrupted;

@@ -1,14 +1,15 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Command;
-import dev.logkv.server.command.Group;
-import dev.logkv.server.command.Scope;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.spi.Cluster;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +18,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class Outbox {
 
+    /**
+     * Why output is valid only if the round commits.
+     *
+     * @param slot the slot of the command, or {@link Router#NO_SLOT}
+     * @param wrote whether the command has changed data
+     */
+    record Dependence(int slot, boolean wrote) {
+        static final Dependence PENDING_WRITES = new Dependence(Router.NO_SLOT, false);
+    }
+
     private sealed interface Output {}
 
-    private record Reply(Client client, int from, int to, boolean resp3, boolean dependent)
+    private record Reply(
+            Client client, int from, int to, boolean resp3, @Nullable Dependence dependence)
             implements Output {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Message(List<Client> receivers, byte[][] parts, boolean dependent)
+            implements Output {}
+
+    private record Action(Consumer<@Nullable String> action, @Nullable Dependence dependence)
             implements Output {}
 
     private record Close(Client client) implements Output {}
@@ -36,17 +51,34 @@ final class Outbox {
 
     private final Clients clients;
     private final Statistics statistics;
+    private final PubSub pubSub;
     private final ReplyBuffer replies;
+    private final boolean ordersSubscriptions;
     private final List<Output> outputs = new ArrayList<>();
     private final List<Client> written = new ArrayList<>();
     private long messageBytes;
     private long messages;
-    private boolean dependent;
+    private @Nullable Dependence dependence;
 
-    Outbox(Clients clients, Statistics statistics, int replyBytesMax) {
-        this.statistics = statistics;
-        this.clients = clients;
-        this.replies = new ReplyBuffer(replyBytesMax);
+    /** Identifies the current round to the clients that have output in it. */
+    private Object round = new Object();
+
+    /**
+     * Creates an outbox.
+     *
+     * @param ordersSubscriptions whether the confirmations of subscriptions pass through it
+     */
+    Outbox(Executor executor, ReplyBuffer replies, boolean ordersSubscriptions) {
+        this.statistics = executor.statistics();
+        this.clients = executor.clients();
+        this.pubSub = executor.pubSub();
+        this.replies = replies;
+        this.ordersSubscriptions = ordersSubscriptions;
+    }
+
+    /** Returns whether a client has a reply that has not been sent. */
+    boolean holds(Client client) {
+        return round.equals(client.round);
     }
 
     /** Starts a reply to a client, and returns its position in {@link #replies}. */
@@ -58,9 +90,9 @@ final class Outbox {
         return replies;
     }
 
-    /** Sets whether the following output is valid only if the round commits. */
-    void setDependent(boolean dependent) {
-        this.dependent = dependent;
+    /** Sets what the following output depends on; null if it is valid in any case. */
+    void setDependence(@Nullable Dependence dependence) {
+        this.dependence = dependence;
     }
 
     /** Replaces what has been written after a position with an error. */
@@ -73,18 +105,39 @@ final class Outbox {
     /** Queues the reply to a command, which starts at a position. */
     void end(Client client, Command command, int from) {
         // The confirmations of subscriptions are messages, which cannot be turned off.
-        boolean muted =
-                client.isMuted()
-                        && !(command.group() == Group.PUBSUB
-                                && command.scope() == Scope.CONNECTION);
-        add(client, from, muted, dependent);
+        add(client, from, client.isMuted() && !command.changesSubscriptions(), dependence);
+    }
+
+    /**
+     * Takes back the reply that starts at a position, and passes it to a gather after the commit.
+     */
+    void endPart(Client client, Gather gather, int from) {
+        byte[] part = Arrays.copyOfRange(replies.backingArray(), from, replies.position());
+        boolean wrote = dependence != null && dependence.wrote();
+        replies.truncate(from);
+        messageBytes += part.length;
+        client.round = round;
+        outputs.add(
+                new Action(
+                        error -> {
+                            if (error == null) {
+                                gather.add(part, wrote);
+                            } else {
+                                gather.fail(error);
+                            }
+                        },
+                        dependence));
     }
 
     /** Queues a reply that no command produced. */
     void reply(Client client, Consumer<ReplyBuffer> writer) {
+        reply(client, writer, null);
+    }
+
+    void reply(Client client, Consumer<ReplyBuffer> writer, @Nullable Dependence basis) {
         int from = begin(client);
         writer.accept(replies);
-        add(client, from, client.isMuted(), false);
+        add(client, from, client.isMuted(), basis);
     }
 
     /** Queues an error that no command produced. */
@@ -100,12 +153,36 @@ final class Outbox {
      * @param parts the encoded message without its first byte, which depends on the protocol
      */
     void message(List<Client> receivers, byte[]... parts) {
-        if (++messages > clients.limits().clientOutputBytesMax() / MESSAGE_BYTES) {
+        if (!countMessage()) {
             receivers.forEach(clients::killForOutput);
             return;
         }
-        outputs.add(new Message(receivers, parts, dependent));
+        outputs.add(new Message(receivers, parts, dependence != null));
         messageBytes += RequestParser.heapBytes(parts);
+    }
+
+    /**
+     * Passes a publication on after the commit. Returns false if the round has too many {@linkplain
+     * #message messages}.
+     */
+    boolean forward(Cluster.Publication publication, Consumer<Cluster.Publication> target) {
+        if (!countMessage()) {
+            return false;
+        }
+        messageBytes += bytesOf(publication);
+        outputs.add(
+                new Action(
+                        error -> {
+                            if (error == null) {
+                                target.accept(publication);
+                            }
+                        },
+                        dependence));
+        return true;
+    }
+
+    static long bytesOf(Cluster.Publication publication) {
+        return (long) MESSAGE_BYTES + publication.channel().length + publication.payload().length;
     }
 
     /** Queues a {@linkplain #message message} that is sent even if the commit fails. */
@@ -126,21 +203,19 @@ final class Outbox {
     /**
      * Sends everything. The caller must then {@link #clear} the outbox, also if this throws.
      *
-     * @param failure the error reply for a failed commit, or null if it succeeded
+     * @param errors returns the error replies for a failed commit; null if it succeeded
      */
-    void send(@Nullable String failure) {
-        byte[] error = failure == null ? null : encodeError(failure);
+    void send(@Nullable Function<Dependence, String> errors) {
         for (int i = 0; i < outputs.size(); i++) {
             switch (outputs.get(i)) {
-                case Reply reply when error != null && reply.dependent() -> {
-                    statistics.addError(Objects.requireNonNull(failure));
-                    write(reply.client(), error, 0, error.length);
-                    reply.client().sendsResp3 = reply.resp3();
-                }
-                case Reply reply -> i = sendReplies(reply, i, error == null);
-                case Message message when error != null && message.dependent() -> {}
+                case Reply reply when errors != null && reply.dependence() != null ->
+                        sendError(reply, errors.apply(Objects.requireNonNull(reply.dependence())));
+                case Reply reply -> i = sendReplies(reply, i, errors == null);
+                case Message message when errors != null && message.dependent() -> {}
                 case Message message ->
                         message.receivers().forEach(client -> send(client, message));
+                case Action(Consumer<@Nullable String> action, Dependence basis) ->
+                        action.accept(errors == null || basis == null ? null : errors.apply(basis));
                 case Close(Client client) -> finish(client);
             }
         }
@@ -156,16 +231,30 @@ final class Outbox {
         replies.clear();
         messageBytes = 0;
         messages = 0;
+        dependence = null;
+        round = new Object();
+    }
+
+    private boolean countMessage() {
+        return ++messages <= clients.limits().clientOutputBytesMax() / MESSAGE_BYTES;
     }
 
     /** A muted reply is queued as an empty one, because it may mark a change of protocol. */
-    private void add(Client client, int from, boolean muted, boolean isDependent) {
+    private void add(Client client, int from, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);
         }
+        client.round = round;
         outputs.add(
                 new Reply(
-                        client, from, replies.position(), client.isResp3(), isDependent && !muted));
+                        client, from, replies.position(), client.isResp3(), muted ? null : basis));
+    }
+
+    private void sendError(Reply replaced, String error) {
+        byte[] encoded = encodeError(error);
+        statistics.addError(error);
+        write(replaced.client(), encoded, 0, encoded.length);
+        replaced.client().sendsResp3 = replaced.resp3();
     }
 
     /**
@@ -188,6 +277,9 @@ final class Outbox {
     }
 
     private void send(Client client, Message message) {
+        if (!ordersSubscriptions && !client.sendsResp3 && !pubSub.isSubscribed(client)) {
+            return; // It has unsubscribed during the commit, and would take this for a reply.
+        }
         write(client, client.sendsResp3 ? PUSH : ARRAY, 0, 1);
         for (byte[] part : message.parts()) {
             write(client, part, 0, part.length);

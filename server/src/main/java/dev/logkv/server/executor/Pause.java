@@ -36,19 +36,19 @@ public final class Pause {
             cancelTimer();
             timer = executor.schedule(this::end, millis);
         }
-        executor.keyspace().setKeepsExpired(true);
+        executor.lanes().forEach(Lane::updateExpiry);
     }
 
     /** Ends the pause, if there is one. */
     public void end() {
         cancelTimer();
         holdsAll = false;
-        executor.keyspace().setKeepsExpired(false);
+        executor.lanes().forEach(Lane::updateExpiry);
         for (Client client : List.copyOf(held)) {
             release(client);
-            executor.rounds().wake(client);
+            executor.lanes().wake(client);
         }
-        executor.rounds().scheduleRound(); // for blocked clients whose keys are ready
+        executor.lanes().forEach(Lane::scheduleRound); // for blocked clients whose keys are ready
     }
 
     boolean isActive() {

@@ -58,8 +58,6 @@ public final class Statistics {
     private final AtomicLongArray gauges = new AtomicLongArray(Gauge.values().length);
     private final Map<String, Long> errors = new ConcurrentHashMap<>();
     private volatile AtomicLongArray commands = new AtomicLongArray(0);
-    private long lastHits;
-    private long lastMisses;
 
     Statistics() {}
 
@@ -104,14 +102,6 @@ public final class Statistics {
 
     void add(Command command, CommandCounter counter, long amount) {
         add(commands, indexOf(command, counter), amount);
-    }
-
-    /** Counts the lookups since the last call, from the totals of the keyspace. */
-    void addLookups(long hits, long misses) {
-        add(Counter.KEYSPACE_HITS, hits - lastHits);
-        add(Counter.KEYSPACE_MISSES, misses - lastMisses);
-        lastHits = hits;
-        lastMisses = misses;
     }
 
     /** Counts an error reply. The codes are the server's own, so their number is bounded. */

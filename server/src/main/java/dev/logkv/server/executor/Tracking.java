@@ -36,7 +36,7 @@ public final class Tracking {
 
     private final Clients clients;
     private final PubSub pubSub;
-    private final Outbox outbox;
+    private final Executor executor;
     private final TrackingTable table;
     private final Set<Client> tracked = new LinkedHashSet<>();
     private final Subscriptions prefixes = new Subscriptions();
@@ -46,10 +46,10 @@ public final class Tracking {
 
     private boolean databaseReplaced;
 
-    Tracking(Clients clients, PubSub pubSub, Outbox outbox, long tableBytesMax) {
-        this.clients = clients;
-        this.pubSub = pubSub;
-        this.outbox = outbox;
+    Tracking(Executor executor, long tableBytesMax) {
+        this.executor = executor;
+        this.clients = executor.clients();
+        this.pubSub = executor.pubSub();
         this.table = new TrackingTable(tableBytesMax);
     }
 
@@ -81,9 +81,11 @@ public final class Tracking {
     void afterCommand(Call call) {
         Client client = Client.of(call);
         Tracker tracker = client.tracker;
-        if (tracker == null
-                || !call.command().has(Flag.READONLY)
-                || !tracker.tracksCurrentReads()) {
+        if (tracker == null || !call.command().has(Flag.READONLY)) {
+            return;
+        }
+        boolean isStale = executor.dispatcher().lane().isFollower();
+        if (!tracker.tracksCurrentReads() && !(isStale && tracker.mode() == Tracker.Mode.BCAST)) {
             return;
         }
         // The host program may change an ordinary bucket without the server's knowledge.
@@ -93,7 +95,17 @@ public final class Tracking {
         }
         List<byte[]> names = call.command().redisKeys().keysOf(call.request());
         call.keyspace().overlay().retain((long) names.size() * Client.REGISTRATION_BYTES);
-        call.defer(() -> names.forEach(name -> table.add(name, client.id())));
+        if (!isStale) {
+            call.defer(() -> names.forEach(name -> table.add(name, client.id())));
+        } else if (!names.isEmpty()) {
+            // A follower does not see keys change, so what it has read is invalid at once.
+            call.defer(
+                    () -> {
+                        if (client.tracker != null) {
+                            send(client, encode(names), false);
+                        }
+                    });
+        }
     }
 
     /**
@@ -106,7 +118,7 @@ public final class Tracking {
             return;
         }
         byte[] name = key.name();
-        invalidate(name, origin);
+        invalidate(name, origin, false);
         for (Bytes prefix : prefixes.names()) {
             int length = prefix.array().length;
             if (length <= name.length
@@ -123,6 +135,12 @@ public final class Tracking {
         databaseReplaced = !tracked.isEmpty();
     }
 
+    /** Invalidates everything now. */
+    void invalidateAll() {
+        replaced();
+        afterEvents();
+    }
+
     /** Sends what has been collected for an outermost command, and enforces the table's limits. */
     void afterEvents() {
         if (tracked.isEmpty()) {
@@ -136,14 +154,14 @@ public final class Tracking {
         if (databaseReplaced) {
             databaseReplaced = false;
             table.clear();
-            tracked.forEach(client -> send(client, null));
+            tracked.forEach(client -> send(client, null, true));
         }
         while (table.exceedsLimit()) {
-            invalidate(table.oldest(), null);
+            invalidate(table.oldest(), null, true);
         }
     }
 
-    private void invalidate(byte[] name, @Nullable Client origin) {
+    private void invalidate(byte[] name, @Nullable Client origin, boolean isForAnyLane) {
         byte[] encoded = null;
         for (long id : table.remove(name)) {
             Client client = clients.find(id);
@@ -152,7 +170,7 @@ public final class Tracking {
                     && client.tracker.mode() != Tracker.Mode.BCAST
                     && !ignores(client, origin)) {
                 encoded = encoded == null ? encode(List.of(name)) : encoded;
-                send(client, encoded);
+                send(client, encoded, isForAnyLane);
             }
         }
     }
@@ -163,7 +181,10 @@ public final class Tracking {
             List<Change> wanted =
                     changes.stream().filter(change -> !ignores(client, change.origin())).toList();
             if (!wanted.isEmpty()) {
-                send(client, wanted.size() == changes.size() ? all : encode(namesOf(wanted)));
+                send(
+                        client,
+                        wanted.size() == changes.size() ? all : encode(namesOf(wanted)),
+                        false);
             }
         }
     }
@@ -177,8 +198,13 @@ public final class Tracking {
      * only on a connection that has subscriptions.
      *
      * @param names an encoded array, or null for all keys
+     * @param isForAnyLane whether the keys may be another lane's. The message must then follow the
+     *     replies that the client has there
      */
-    private void send(Client client, byte @Nullable [] names) {
+    private void send(Client client, byte @Nullable [] names, boolean isForAnyLane) {
+        Outbox own = client.lane.outbox();
+        Outbox outbox =
+                isForAnyLane && own.holds(client) ? own : executor.dispatcher().lane().outbox();
         Tracker tracker = Objects.requireNonNull(client.tracker);
         Client receiver =
                 tracker.redirect() == Tracker.NO_REDIRECT

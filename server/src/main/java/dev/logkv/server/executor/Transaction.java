@@ -1,6 +1,7 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.resp.RequestParser;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,11 @@ public final class Transaction {
 
     static boolean isExec(Command command) {
         return command.name().equals("exec");
+    }
+
+    /** Returns whether a client's command is queued instead of being run. */
+    static boolean queues(Client client, Command command) {
+        return client.transaction() != null && !command.has(Flag.NOT_QUEUED);
     }
 
     void add(Command command, byte[][] request) {

@@ -60,6 +60,16 @@ public final class Watches {
         }
     }
 
+    Set<Key> keysOf(Client client) {
+        Watcher watcher = byClient.get(client);
+        return watcher == null ? Set.of() : watcher.keys.keySet();
+    }
+
+    /** Treats some keys as changed. */
+    void invalidate(Predicate<Key> affected) {
+        byKey.keySet().stream().filter(affected).toList().forEach(this::modified);
+    }
+
     /** Its watchers stay dirty, so the key's later changes need not visit them again. */
     void modified(Key key) {
         Set<Watcher> watchers = byKey.isEmpty() ? null : byKey.remove(key);
@@ -69,10 +79,10 @@ public final class Watches {
     }
 
     /** A flush or a swap changes the keys that existed before it or exist after it. */
-    void replaced(int database, Predicate<Key> exists) {
+    void replaced(Predicate<Key> affected, Predicate<Key> exists) {
         byKey.forEach(
                 (key, watchers) -> {
-                    if (key.database() == database) {
+                    if (affected.test(key)) {
                         boolean existsNow = exists.test(key);
                         watchers.forEach(
                                 watcher ->

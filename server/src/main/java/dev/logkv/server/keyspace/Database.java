@@ -44,6 +44,20 @@ public final class Database {
         this.index = index;
     }
 
+    /** Returns whether a number is a position. */
+    public static boolean isCursor(long cursor) {
+        return cursor >= 0 && cursor < POSITIONS;
+    }
+
+    public static int slotOf(long cursor) {
+        return (int) (cursor >>> HASH_BITS);
+    }
+
+    /** Returns the first position of a slot. */
+    public static long cursorOf(int slot) {
+        return (long) slot << HASH_BITS;
+    }
+
     /** Looks up a key, which need not exist. A key that has expired is deleted. */
     public Item item(byte[] name) {
         Item item = read(name);
@@ -75,7 +89,7 @@ public final class Database {
      * @return the cursor to continue with, or 0 at the end
      */
     public long scan(long cursor, long count, Consumer<Item> visitor) {
-        if (cursor < 0 || cursor >= POSITIONS) {
+        if (!isCursor(cursor)) {
             return 0;
         }
         try (Scan scan = scanFrom(cursor)) {
@@ -207,7 +221,7 @@ public final class Database {
     }
 
     private Item read(byte[] name) {
-        long position = (long) Slots.of(name) << HASH_BITS | keyspace.hash(name) >>> Slots.BITS;
+        long position = cursorOf(Slots.of(name)) | keyspace.hash(name) >>> Slots.BITS;
         byte[] entryKey = entryKey(position, Names.stored(name));
         return new Item(this, name, entryKey, bucket(Layout.KEYS).get(entryKey));
     }

@@ -50,8 +50,7 @@ public final class Item {
         }
     }
 
-    /** Returns the key that an entry of the bucket {@link Layout#KEYS} describes. */
-    public static Item ofEntry(Database database, byte[] entryKey, byte @Nullable [] entry) {
+    static Item ofEntry(Database database, byte[] entryKey, byte @Nullable [] entry) {
         byte[] name = Arrays.copyOfRange(entryKey, Database.KEY_PREFIX_BYTES, entryKey.length);
         return new Item(database, name, entryKey, entry);
     }

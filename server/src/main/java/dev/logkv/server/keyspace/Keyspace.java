@@ -1,6 +1,7 @@
 package dev.logkv.server.keyspace;
 
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Replica;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Overlay;
@@ -28,6 +29,7 @@ public final class Keyspace {
 
     private final Overlay overlay;
     private final RandomGenerator random;
+    private final int shards;
     private final List<Database> databases = new ArrayList<>();
     private final List<KeyEvent> events = new ArrayList<>();
     private @Nullable SipHash hash;
@@ -42,8 +44,13 @@ public final class Keyspace {
     private long hits;
     private long misses;
 
-    /** Creates the keyspace of a store that has the layout marker, or is about to get it. */
-    public Keyspace(Overlay overlay, RandomGenerator random) {
+    /**
+     * Creates the keyspace of a store that has the layout marker, or is about to get it.
+     *
+     * @param shards the number of the cluster's shards, or 0 for a standalone server
+     */
+    public Keyspace(Overlay overlay, RandomGenerator random, int shards) {
+        this.shards = shards;
         this.overlay = overlay;
         this.random = random;
         for (int index = 0; index < DATABASES; index++) {
@@ -68,6 +75,25 @@ public final class Keyspace {
 
     public Overlay overlay() {
         return overlay;
+    }
+
+    public boolean isClustered() {
+        return shards > 0;
+    }
+
+    /** Returns whether other shards have some of the keys. */
+    public boolean isPartial() {
+        return shards > 1;
+    }
+
+    /** Returns the number of databases that can have keys. */
+    public int databaseCount() {
+        return isClustered() ? 1 : DATABASES;
+    }
+
+    /** Returns whether a bucket is reserved for the server or the cluster. */
+    public boolean isReserved(String bucket) {
+        return Layout.isReserved(bucket) || (isClustered() && bucket.equals(Replica.STATE_BUCKET));
     }
 
     public Database database(int index) {

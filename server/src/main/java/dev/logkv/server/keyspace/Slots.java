@@ -31,6 +31,13 @@ public final class Slots {
         return crc & ((1 << BITS) - 1);
     }
 
+    /** Returns whether all names that start with a prefix have the prefix's slot. */
+    public static boolean hasTag(byte[] prefix) {
+        int open = indexOf(prefix, '{', 0);
+        int close = indexOf(prefix, '}', open + 1);
+        return close < prefix.length && close > open + 1;
+    }
+
     private static int indexOf(byte[] name, char wanted, int from) {
         int i = from;
         while (i < name.length && name[i] != wanted) {

@@ -62,6 +62,14 @@ public final class CommandException extends RuntimeException {
                         + " HELP.");
     }
 
+    public static CommandException crossSlot() {
+        return new CommandException("CROSSSLOT Keys in request don't hash to the same slot");
+    }
+
+    public static CommandException notInTransaction() {
+        return new CommandException("ERR Command not allowed inside a transaction");
+    }
+
     public static CommandException noSuchKey() {
         return new CommandException("ERR no such key");
     }

@@ -15,20 +15,28 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyBuffer {
     private static final int FIRST_CAPACITY = 1 << 8;
 
-    /** A larger array is released by {@link #clear}. */
-    private static final int RETAINED_CAPACITY_MAX = 4 << 20;
-
     /** A type byte, a 64-bit integer and a line end. */
     private static final int HEADER_BYTES_MAX = 23;
 
     private final int replyBytesMax;
+    private final int retainedCapacityMax;
     private byte[] bytes = new byte[FIRST_CAPACITY];
     private int length;
     private int replyStart;
     private boolean resp3;
 
     public ReplyBuffer(int replyBytesMax) {
+        this(replyBytesMax, FIRST_CAPACITY);
+    }
+
+    /**
+     * Creates a buffer for repeated use.
+     *
+     * @param retainedCapacityMax a larger array is released by {@link #clear}
+     */
+    public ReplyBuffer(int replyBytesMax, int retainedCapacityMax) {
         this.replyBytesMax = replyBytesMax;
+        this.retainedCapacityMax = retainedCapacityMax;
     }
 
     /** Starts a top-level reply and returns its position. */
@@ -200,7 +208,7 @@ public final class ReplyBuffer {
     public void clear() {
         length = 0;
         replyStart = 0;
-        if (bytes.length > RETAINED_CAPACITY_MAX) {
+        if (bytes.length > retainedCapacityMax) {
             bytes = new byte[FIRST_CAPACITY];
         }
     }

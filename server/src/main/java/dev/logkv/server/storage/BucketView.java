@@ -2,6 +2,7 @@ package dev.logkv.server.storage;
 
 import dev.logkv.Bucket;
 import dev.logkv.Range;
+import dev.logkv.Snapshot;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
@@ -23,6 +24,9 @@ public final class BucketView {
     private final Overlay overlay;
     private final @Nullable Bucket stored;
 
+    /** Null to read the latest data. */
+    private final @Nullable Snapshot snapshot;
+
     /** The pending writes. They are newer than any deleted range that contains them. */
     private final Map<Bytes, Write> writes = new LinkedHashMap<>();
 
@@ -42,7 +46,8 @@ public final class BucketView {
     /** The time at which stored entries must be live, or null if the store's clock decides. */
     private @Nullable Instant liveAt;
 
-    BucketView(Overlay overlay, @Nullable Bucket stored) {
+    BucketView(Overlay overlay, @Nullable Bucket stored, @Nullable Snapshot snapshot) {
+        this.snapshot = snapshot;
         this.overlay = overlay;
         this.stored = stored;
     }
@@ -69,6 +74,9 @@ public final class BucketView {
         }
         if (stored == null || deletedRange(key) != null) {
             return null;
+        }
+        if (snapshot != null) {
+            return snapshot.read(stored, key, liveAt == null ? Instant.MIN : liveAt, copier);
         }
         return liveAt == null ? stored.read(key, copier) : stored.read(key, liveAt, copier);
     }
@@ -219,7 +227,11 @@ public final class BucketView {
             parked = null;
             return reused;
         }
-        return stored == null ? null : new StoredCursor(stored, range);
+        return stored == null
+                ? null
+                : new StoredCursor(
+                        snapshot == null ? stored.scan(range) : snapshot.scan(stored, range),
+                        range);
     }
 
     /** Keeps the cursor of a finished scan, if any, and closes the one that was kept before. */

@@ -1,6 +1,7 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.LogKV;
+import dev.logkv.Snapshot;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Effects;
 import java.lang.foreign.MemorySegment;
@@ -8,6 +9,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +32,14 @@ public final class Overlay {
 
     private record Savepoint(int undoCount, long serial, long bytes, boolean grows) {}
 
-    private final @Nullable LogKV store;
     private final long commandBytesMax;
+    private final long commitBytesMax;
     private final Map<String, BucketView> buckets = new LinkedHashMap<>();
     private final ArrayList<Savepoint> savepoints = new ArrayList<>();
     private final ArrayList<Undo> undoLog = new ArrayList<>();
+    private @Nullable LogKV store;
+    private boolean isolated;
+    private @Nullable Snapshot snapshot;
     private long serial;
     private long bytes;
     private long workingBytes;
@@ -42,23 +47,43 @@ public final class Overlay {
     private long accesses;
     private boolean grows;
 
+    /** Creates an empty overlay whose commits take any size. */
+    public Overlay(LogKV store, long commandBytesMax) {
+        this(store, commandBytesMax, Long.MAX_VALUE);
+    }
+
     /**
      * Creates an empty overlay.
      *
      * @param store null for an overlay on no data
      * @param commandBytesMax the limit for the writes and the working memory of an outermost
      *     savepoint
+     * @param commitBytesMax what a commit takes of the writes of an outermost savepoint
      */
-    public Overlay(@Nullable LogKV store, long commandBytesMax) {
+    public Overlay(@Nullable LogKV store, long commandBytesMax, long commitBytesMax) {
+        this.commitBytesMax = commitBytesMax;
         this.store = store;
         this.commandBytesMax = commandBytesMax;
+    }
+
+    /** Makes the current round read from a snapshot, because another thread changes the store. */
+    public void isolateRound() {
+        isolated = true;
+    }
+
+    /** Stops using the store, between two rounds. */
+    public void detach() {
+        store = null;
     }
 
     /** Returns a view of a bucket, which need not exist. It is valid for the current round. */
     public BucketView bucket(String name) {
         BucketView view = buckets.get(name);
         if (view == null) {
-            view = new BucketView(this, store == null ? null : store.findBucket(name));
+            if (isolated && snapshot == null && store != null) {
+                snapshot = store.snapshot();
+            }
+            view = new BucketView(this, store == null ? null : store.findBucket(name), snapshot);
             buckets.put(name, view);
         }
         return view;
@@ -124,6 +149,13 @@ public final class Overlay {
 
     /** Fails the current command at once if writes of at least this size cannot fit. */
     public void expectWrites(long size) {
+        if (size > commitBytesMax && commitBytesMax < commandBytesMax) {
+            throw CommandException.abort(
+                    String.format(
+                            Locale.ROOT,
+                            "OOM the data that the command writes exceeds the limit of %,d bytes for one commit; nothing was changed. Work in smaller parts",
+                            commitBytesMax));
+        }
         checkFits(size, "the data that the command writes");
     }
 
@@ -167,12 +199,14 @@ public final class Overlay {
     }
 
     private void discardViews() {
-        try {
+        try (Snapshot _ = snapshot) {
             for (BucketView view : buckets.values()) {
                 view.park(null);
             }
         } finally {
             buckets.clear();
+            snapshot = null;
+            isolated = false;
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.logkv.server.storage;
 
-import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Range;
 import java.lang.foreign.MemorySegment;
@@ -21,8 +20,8 @@ final class StoredCursor {
     /** Whether {@link #next} returns the current key again. */
     private boolean repeats;
 
-    StoredCursor(Bucket bucket, Range range) {
-        this.cursor = bucket.scan(range);
+    StoredCursor(Cursor cursor, Range range) {
+        this.cursor = cursor;
         this.range = range;
     }
 

@@ -134,7 +134,7 @@ class ExecutorTest {
                 };
         writer.send("SET k v");
         started.join();
-        loop.execute(() -> executor.blocked().interrupt(blocked.client, null));
+        loop.execute(() -> executor.interrupt(blocked.client, null));
         CompletableFuture<Void> stopped = executor.stop();
         CompletableFuture<List<String>> sentAtStop =
                 stopped.thenApply(
