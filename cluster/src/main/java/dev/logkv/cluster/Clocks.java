@@ -24,6 +24,8 @@ final class Clocks {
     /** The same difference for this node's clock, when it last agreed with the majority. */
     private volatile long agreedBase;
 
+    private volatile boolean hasAgreed;
+
     Clocks(InstantSource clock, LongSupplier nanos) {
         this.clock = clock;
         this.nanos = nanos;
@@ -53,19 +55,20 @@ final class Clocks {
      * Returns whether a current reading of this node's clock agrees with most clocks. In a tie it
      * does, unless this clock has jumped.
      *
-     * @param isAlone whether to trust the reading if no other clock is known
+     * @param isAlone whether to trust any reading if no other clock is known
      */
     boolean agrees(long millis, boolean isAlone) {
-        if (bases.isEmpty()) {
-            return isAlone;
-        }
         long own = baseOf(millis);
+        if (bases.isEmpty()) {
+            return isAlone || (hasAgreed && Math.abs(agreedBase - own) <= TOLERANCE_MILLIS);
+        }
         int votes = 1;
         for (long base : bases.values()) {
             votes += Math.abs(base - own) <= TOLERANCE_MILLIS ? 1 : -1;
         }
         if (votes > 0) {
             agreedBase = own;
+            hasAgreed = true;
         }
         return votes >= 0 && Math.abs(agreedBase - own) <= TOLERANCE_MILLIS;
     }

@@ -80,7 +80,7 @@ final class Leadership {
                 return;
             }
         }
-        if (reconfiguration.isDone() && node.mayLead()) {
+        if (reconfiguration.isDone()) {
             reconfiguration = Voters.adjust(node, replica);
         }
         rewindIfAhead();

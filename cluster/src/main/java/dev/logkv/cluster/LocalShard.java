@@ -204,14 +204,13 @@ final class LocalShard {
         if (replica.machine().needsSnapshot()) {
             setDefect("the leader's log no longer has the entries that this replica needs");
         }
+        current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
         current.leadership().step(defect != null);
         if (defect != null && !replica.leads()) {
             replaceStore(
                     Math.max(
                             replica.replicaStore().applied().index(),
                             replica.machine().neededIndex()));
-        } else {
-            current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class RatisProvider implements ClusterProvider {
     /** How long a joining node waits for the cluster, which may be starting at the same time. */
     private static final Duration JOIN_PATIENCE = Duration.ofSeconds(60);
+
+    /** Ratis caches the end of each log, and has a direct buffer that counts against -Xmx too. */
+    private static final long SHARD_HEAP_BYTES = 16 << 20;
 
     static {
         // The Netty inside Ratis would otherwise load native libraries from temporary files.
@@ -101,10 +105,22 @@ public final class RatisProvider implements ClusterProvider {
     /** Returns the number of shards of a new cluster, or 0 for a node that joins. */
     private static int prepare(NodeSettings settings) {
         if (settings.start() instanceof NodeSettings.Found(int shards)) {
+            checkHeap(shards);
             return StoreAdoption.forFounding(settings.directory(), shards, settings.preparer());
         }
         StoreAdoption.forJoining(settings.directory());
         return 0;
+    }
+
+    private static void checkHeap(int shards) {
+        if (shards * SHARD_HEAP_BYTES > Runtime.getRuntime().maxMemory()) {
+            throw new IllegalStateException(
+                    String.format(
+                            Locale.ROOT,
+                            "the first three nodes hold all %d shards, which needs a heap of at least %,d MiB; set -Xmx in LOGKV_JAVA_OPTIONS",
+                            shards,
+                            shards * SHARD_HEAP_BYTES >> 20));
+        }
     }
 
     private static Identity join(

@@ -91,6 +91,9 @@ final class ReplicaStore implements AutoCloseable {
             if (sequence(store) > stored.sequenceMax()) {
                 throw new UnusableException("the store was written by another program");
             }
+            // Corruption of these must be found now, because applying entries reads them.
+            read(store, CONFIGURATION_KEY);
+            read(store, PLACEMENT_KEY);
             var opened = new ReplicaStore(store, expiryMillis, stored.applied());
             store = null;
             return opened;

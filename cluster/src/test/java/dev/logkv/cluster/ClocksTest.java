@@ -1,0 +1,59 @@
+package dev.logkv.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** Tests when a node trusts its clock. */
+class ClocksTest {
+    private static final long NOW = 1_000_000;
+    private static final long HOUR = 3_600_000;
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final Clocks clocks =
+            new Clocks(InstantSource.fixed(Instant.ofEpochMilli(NOW)), nanos::get);
+
+    @Test
+    void agrees_ownClockJumps_isFalseBeforeTheNextReport() {
+        clocks.add("a", NOW + 500);
+        clocks.add("b", NOW - 500);
+        nanos.set(TimeUnit.MINUTES.toNanos(1));
+
+        assertThat(clocks.agrees(NOW + 60_000, false)).isTrue();
+        assertThat(clocks.agrees(NOW + HOUR, false)).isFalse();
+        assertThat(clocks.agrees(NOW - HOUR, false)).isFalse();
+    }
+
+    @Test
+    void agrees_mostClocksJump_followsThem() {
+        clocks.add("a", NOW + HOUR);
+        clocks.add("b", NOW);
+
+        assertThat(clocks.agrees(NOW + HOUR, false)).isTrue();
+    }
+
+    @Test
+    void agrees_tie_trustsTheClockThatHasNotJumped() {
+        clocks.add("a", NOW + HOUR);
+
+        assertThat(clocks.agrees(NOW, false)).isTrue();
+        assertThat(clocks.agrees(NOW - HOUR, false)).isFalse();
+    }
+
+    @Test
+    void agrees_noOtherClock_needsAnEarlierAgreementUnlessAlone() {
+        assertThat(clocks.agrees(NOW + HOUR, true)).isTrue();
+        assertThat(clocks.agrees(NOW, false)).isFalse();
+
+        clocks.add("a", NOW);
+        clocks.agrees(NOW, false);
+        clocks.retain(_ -> false);
+
+        assertThat(clocks.agrees(NOW, false)).isTrue();
+        assertThat(clocks.agrees(NOW + HOUR, false)).isFalse();
+    }
+}
