@@ -4,12 +4,10 @@ import dev.logkv.LogKV;
 import dev.logkv.server.executor.Statistics.Counter;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.storage.Overlay;
-import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lane {
 
-    // A round ends after the command that reaches one of these bounds, or its time limit.
-    private static final int ROUND_COMMANDS_MAX = 1024;
+    /** A round ends after the command whose writes or replies reach this size. */
     private static final long ROUND_BYTES_MAX = 1 << 20;
-
-    /** The time bound applies only after this many commands, so that slow ones share a commit. */
-    private static final int ROUND_COMMANDS_MIN = 8;
-
-    /** A client with more requests yields to the others after this many. */
-    private static final int TURN_COMMANDS_MAX = 64;
 
     // The capacity that the reply buffer keeps between rounds. A node may have many shards.
     private static final int HOME_BUFFER_BYTES = 4 << 20;
@@ -47,15 +38,8 @@ final class Lane {
     private final BlockedClients blocked;
     private final Dispatcher dispatcher;
     private final Failures failures;
-    private final CommandTimer timer;
     private final ExpirySweep sweep;
-    private final long roundBytesMax;
-
-    private final ArrayDeque<Client> ready = new ArrayDeque<>();
-    private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
-
-    /** The clients that move to another lane once this round's replies have been sent. */
-    private final ArrayDeque<Client> leaving = new ArrayDeque<>();
+    private final Turns turns;
 
     /** Whether a round is scheduled, running or being committed. */
     private boolean busy;
@@ -66,8 +50,6 @@ final class Lane {
     private boolean sweepDue;
     private boolean lastRoundSwept;
     private boolean roundHasEffects;
-    private int roundCommands;
-    private long roundStartNanos;
     private long roundHeldBytes;
 
     /**
@@ -88,11 +70,10 @@ final class Lane {
         this.leadership = leadership;
         dispatcher = executor.dispatcher();
         failures = executor.failures();
-        timer = executor.timer();
         // A command may start in an almost full round, and the two must fit into one commit.
         int commandBytesMax = executor.limits().commandBytesMax();
         long marginBytes = Math.min(ROUND_BYTES_MAX, committer.bytesMax() / 4);
-        roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
+        long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
         keyspace =
                 new Keyspace(
                         new Overlay(store, commandBytesMax, committer.bytesMax() - marginBytes),
@@ -106,6 +87,7 @@ final class Lane {
                                 leadership == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES),
                         leadership == null);
         blocked = new BlockedClients(executor, this);
+        turns = new Turns(executor, lanes, this, roundBytesMax);
         sweep = new ExpirySweep(keyspace, dispatcher, failures, roundBytesMax);
     }
 
@@ -156,22 +138,20 @@ final class Lane {
         return leadership == null || leadership.owns(key);
     }
 
-    /** Returns whether this lane has work or output for a client, which must thus stay in it. */
     boolean binds(Client client) {
-        return client.ready || client.jobs > 0 || client.blocked != null || outbox.holds(client);
+        return turns.binds(client);
     }
 
     /** Queues a client that may have a request. */
     void enqueue(Client client) {
         client.lane = this;
-        client.ready = true;
-        ready.add(client);
+        turns.add(client);
         scheduleRound();
     }
 
     /** Runs a job between two commands, before any further request. It may use the outbox. */
     void submit(Runnable job) {
-        jobs.add(job);
+        turns.add(job);
         scheduleRound();
     }
 
@@ -204,15 +184,14 @@ final class Lane {
         if (leadership != null && lanes.postpones(this)) {
             return;
         }
-        roundCommands = 0;
-        roundStartNanos = timer.restart();
+        long startNanos = executor.timer().restart();
         lastRoundSwept = sweepDue && !lastRoundSwept && !lanes.isStopping();
         try {
-            beginRound(executor.clock().read(roundStartNanos));
+            beginRound(executor.clock().read(startNanos));
             if (lastRoundSwept) {
                 runSweep();
             } else {
-                runRequests();
+                turns.run(startNanos);
             }
         } catch (RuntimeException | Error e) {
             failures.ofCommand(e);
@@ -251,103 +230,6 @@ final class Lane {
         sweepDue = !executor.pause().isActive() && !isFollower() && sweep.run();
     }
 
-    private void runRequests() {
-        runPendingWork();
-        while (!lanes.isStopping() && !ready.isEmpty() && hasRoom()) {
-            runTurn(ready.remove());
-        }
-    }
-
-    /** Runs what must precede any further request. */
-    private void runPendingWork() {
-        while (!jobs.isEmpty()) {
-            jobs.remove().run();
-        }
-        // After a stop, an element that is popped might not reach its client any more.
-        while (blocked.mayResume() && hasRoom() && !lanes.isStopping()) {
-            BlockedClients.Resumption next = blocked.next(dispatcher::typeOf);
-            if (next != null) {
-                resume(next);
-            }
-        }
-        while (blocked.mayTimeOut()) {
-            Client client = blocked.nextTimedOut();
-            dispatcher.timeOut(client);
-            lanes.wake(client);
-        }
-    }
-
-    private void resume(BlockedClients.Resumption next) {
-        try {
-            roundCommands++;
-            dispatcher.resume(next);
-            lanes.wake(next.client());
-        } catch (RuntimeException | Error e) {
-            lanes.disconnect(next.client(), failures.ofCommand(e).reply());
-        }
-    }
-
-    private void runTurn(Client client) {
-        client.activeMillis = keyspace.now();
-        boolean mayHaveMore = true;
-        try {
-            for (int i = 0;
-                    i < TURN_COMMANDS_MAX && mayHaveMore && client.nextLane == null && hasRoom();
-                    i++) {
-                mayHaveMore = !client.ended && !client.isWaiting() && runNext(client);
-                lanes.limitInput(client);
-                runPendingWork();
-            }
-        } finally {
-            endTurn(client, mayHaveMore);
-        }
-    }
-
-    private void endTurn(Client client, boolean mayHaveMore) {
-        Lane next = client.nextLane;
-        client.nextLane = null;
-        client.ready = false;
-        if (next != null && binds(client)) {
-            client.ready = true;
-            leaving.add(client);
-        } else if (next != null) {
-            next.enqueue(client);
-        } else if (mayHaveMore || !client.reading || (client.inputEnded && client.isWaiting())) {
-            lanes.wake(client);
-        }
-    }
-
-    /** Runs a client's next request. Returns false if it has none. */
-    private boolean runNext(Client client) {
-        try {
-            byte[][] request = client.nextRequest();
-            if (request == null) {
-                if (client.inputEnded) {
-                    lanes.disconnect(client, null);
-                }
-                return false;
-            }
-            roundCommands++;
-            dispatcher.dispatch(client, request);
-            if (client.isQuitting()) {
-                lanes.disconnect(client, null);
-            }
-        } catch (ProtocolException e) {
-            lanes.disconnect(client, e.reply());
-        } catch (RuntimeException | Error e) {
-            lanes.disconnect(client, failures.ofCommand(e).reply());
-        }
-        return true;
-    }
-
-    private boolean hasRoom() {
-        return roundCommands < ROUND_COMMANDS_MAX
-                && (roundCommands < ROUND_COMMANDS_MIN
-                        || timer.nanos() - roundStartNanos < executor.limits().roundNanosMax())
-                && keyspace.overlay().bytes() < roundBytesMax
-                && outbox.bytes() < roundBytesMax;
-    }
-
     private void commitRound() {
         committing = true;
         roundHeldBytes = outbox.bytes() + keyspace.overlay().bytes();
@@ -383,7 +265,6 @@ final class Lane {
     }
 
     private void endRound(@Nullable Throwable failure) {
-        executor.statistics().add(Counter.TOTAL_ROUNDS, roundCommands > 0 ? 1 : 0);
         executor.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
         try {
             outbox.send(failure == null ? null : errorsOf(failure));
@@ -409,23 +290,15 @@ final class Lane {
     private void continueAfter(@Nullable Throwable failure) {
         committing = false;
         lanes.release(roundHeldBytes);
-        while (!leaving.isEmpty()) {
-            Client client = leaving.remove();
-            client.ready = false;
-            lanes.wake(client);
-        }
+        turns.endRound();
         if (failure != null && roundHasEffects) {
             blocked.recheckAll(); // elements that the round had popped are back
         }
         sweepDue &= failure == null;
         busy =
-                !jobs.isEmpty()
-                        || blocked.mayTimeOut()
-                        || (!lanes.isStopping()
-                                && (sweepDue
-                                        || !ready.isEmpty()
-                                        || blocked.mayResume()
-                                        || (isFollower() && !blocked.isEmpty())));
+                turns.hasWork()
+                        || (sweepDue && !lanes.isStopping())
+                        || (isFollower() && !blocked.isEmpty());
         if (busy) {
             // Unlike execute, this lets the event loop poll its sockets first.
             var _ = executor.schedule(this::runRound, 0);
