@@ -12,6 +12,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,17 +190,28 @@ final class ReplicaStore implements AutoCloseable {
                                         .asReadOnlyByteBuffer())
                         : new Entry.Barrier();
         switch (entry) {
-            case Entry.Round round when applied.matches(round.basis(), logged.getTerm()) ->
+            case Entry.Round round when applied.matches(round.basis(), logged.getTerm()) -> {
+                try {
                     change(applied.accepting(logged, round.millis()), round.changes());
+                } catch (IllegalArgumentException e) {
+                    // Every replica's store refuses it alike. A failure would stop them all for
+                    // good.
+                    Problems.LOG.log(
+                            Level.ERROR,
+                            applied.shard() + ": skipped entry " + logged.getIndex(),
+                            e);
+                    return skip(logged);
+                }
+            }
             case Entry.Rewind rewind when applied.matches(rewind.basis(), logged.getTerm()) ->
                     rewind(applied.accepting(logged, rewind.millis()));
             case Entry.Place(Placement next) when follows(next) ->
                     write(
                             applied.after(logged),
                             batch -> batch.put(state, PLACEMENT_KEY, next.encode()));
+            case Entry.Barrier _ -> applied = applied.after(logged);
             default -> {
-                applied = applied.after(logged);
-                return entry instanceof Entry.Barrier;
+                return skip(logged);
             }
         }
         return true;
@@ -245,6 +257,11 @@ final class ReplicaStore implements AutoCloseable {
     @Override
     public void close() {
         store.close();
+    }
+
+    private boolean skip(LogEntryProto logged) {
+        applied = applied.after(logged);
+        return false;
     }
 
     private boolean follows(Placement next) {

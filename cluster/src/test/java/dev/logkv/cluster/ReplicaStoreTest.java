@@ -68,6 +68,15 @@ class ReplicaStoreTest {
     }
 
     @Test
+    void apply_writeThatTheStoreRefuses_isSkipped() {
+        assertThat(apply(store, 1, round(1, -1, 10, "k".repeat(LogKV.KEY_BYTES_MAX + 1), 20)))
+                .isFalse();
+
+        assertThat(apply(store, 1, round(1, -1, 10, "latest", Long.MAX_VALUE))).isTrue();
+        assertThat(keys(store)).containsExactly("latest");
+    }
+
+    @Test
     void apply_entryOfANewerRelease_failsInsteadOfSkipping() {
         byte[] entry = round(1, -1, 10, "a", Write.NO_DEADLINE).encode();
         entry[0] = Encoder.VERSION + 1;

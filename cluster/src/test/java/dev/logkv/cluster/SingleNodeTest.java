@@ -4,7 +4,6 @@ import static dev.logkv.cluster.TestNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
@@ -117,23 +116,19 @@ class SingleNodeTest {
     }
 
     @Test
-    void apply_fails_stopsTheNodeAndAcknowledgesNothing() {
+    void apply_entryOfANewerRelease_stopsTheNode() {
         try (var cluster = new TestCluster(root, 1)) {
-            TestNode node = cluster.leader(0);
-            Replica replica = node.replica(0);
-            replica.beginRound(node.millis());
+            ClusterNode node = cluster.leader(0).cluster();
 
-            // The server never lets such a key through, and the store refuses it.
-            CompletableFuture<Void> commit =
-                    replica.commit(
-                            TestNode.put(
-                                    "k".repeat(LogKV.KEY_BYTES_MAX + 1),
-                                    bytes("v"),
-                                    Write.NO_DEADLINE));
+            var _ =
+                    node.raft()
+                            .propose(
+                                    node.replica(0).division(),
+                                    0,
+                                    new byte[] {Encoder.VERSION + 1});
 
-            assertThat(node.ended.join()).contains("cannot apply entry");
-            node.close();
-            assertThat(commit).isCompletedExceptionally();
+            assertThat(cluster.nodes.getFirst().ended.join())
+                    .contains("cannot apply entry", "version 2");
         }
     }
 
