@@ -4,7 +4,9 @@ import dev.logkv.LogKVException;
 import dev.logkv.Stats;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Locale;
@@ -240,6 +242,7 @@ final class LocalShard {
                         "cannot get a snapshot from " + source + " yet: " + e.getMessage());
             }
             stop();
+            inheritFeeds();
             DurableFiles.deleteTree(storePath);
             DurableFiles.move(incoming, storePath);
             if (!raft.exists()) {
@@ -258,6 +261,24 @@ final class LocalShard {
             fetch = null;
             fetches.release();
         }
+    }
+
+    /**
+     * Copies the holds of the old store's named change feeds to the new one, where they count as
+     * lost. Otherwise a consumer would start there as a new one, and miss changes silently.
+     */
+    private void inheritFeeds() throws IOException {
+        if (!Files.isDirectory(storePath)) {
+            return;
+        }
+        try (var holds = Files.newDirectoryStream(storePath, "feed%20*.hold")) {
+            for (Path hold : holds) {
+                Path copy = incoming.resolve(hold.getFileName());
+                Files.copy(hold, copy, StandardCopyOption.REPLACE_EXISTING);
+                DurableFiles.sync(copy);
+            }
+        }
+        DurableFiles.sync(incoming);
     }
 
     private void createRaftFiles() throws IOException {

@@ -2,7 +2,6 @@ package dev.logkv.cluster;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.server.spi.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -12,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,9 +37,6 @@ final class StoreAdoption {
     private static final String MARKER_TEXT =
             "\nThis directory belongs to a LogKV cluster node. Do not delete this file.\n";
 
-    /** The bucket that the server fills when it prepares a new store. */
-    private static final String SERVER_STATE = "redis.state";
-
     private static final String SHARDS = "shards";
     private static final String STORE = "store";
     private static final String LOCK = "LOCK";
@@ -54,7 +51,7 @@ final class StoreAdoption {
     /** Names that say nothing about what a directory is used for. */
     private static final Pattern NEUTRAL =
             Pattern.compile(
-                    "node|shards(\\.tmp)?|marker\\.tmp|LOCK(\\.new)?|READERS|lost\\+found|\\..*"
+                    "node|shards(\\.tmp.*)?|marker\\.tmp|LOCK(\\.new)?|READERS|lost\\+found|\\..*"
                             + "|System Volume Information|\\$RECYCLE\\.BIN");
 
     private final Path directory;
@@ -144,7 +141,7 @@ final class StoreAdoption {
         }
         if (!isMarked()) {
             try (LogKV store = LogKV.open(directory)) {
-                checkPosition(store, directory, 0, 1);
+                FoundingStores.checkPosition(store, directory, 0, 1);
                 preparer.accept(store);
             }
         }
@@ -159,7 +156,8 @@ final class StoreAdoption {
 
     private void moveStoreFiles() throws IOException {
         Path target = unfinishedStore();
-        create(target);
+        DurableFiles.createDirectories(target);
+        crashPoint.run();
         for (String name : storeFiles(directory)) {
             Files.move(
                     directory.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -170,14 +168,21 @@ final class StoreAdoption {
     /** Returns the number of shards that have a store, after checking that none is missing. */
     private int checkShards(int shards) throws IOException {
         List<String> names = shardNames();
+        var origins = new ArrayList<String>();
         for (int shard = 0; shard < names.size(); shard++) {
             if (storeFiles(store(shard)).isEmpty()) {
                 throw new IllegalStateException(
                         "there is no store in %s, although %s contains %s. Restore every shard, numbered from 0"
                                 .formatted(store(shard), directory.resolve(SHARDS), names));
             }
+            FoundingStores.checkHasNoLog(store(shard).resolveSibling("raft"));
             try (LogKV store = LogKV.openReadOnly(store(shard))) {
-                checkPosition(store, store(shard), shard, names.size());
+                FoundingStores.checkPosition(store, store(shard), shard, names.size());
+                origins.add(
+                        "shard "
+                                + shard
+                                + " starts from "
+                                + FoundingStores.origin(store, store(shard)));
             }
         }
         if (shards != 0 && !names.isEmpty() && shards != names.size()) {
@@ -185,34 +190,17 @@ final class StoreAdoption {
                     "%s has the stores of %s shards, not %s. Omit --shards: the number cannot change"
                             .formatted(directory, names.size(), shards));
         }
+        origins.forEach(Problems::info);
         return names.size();
-    }
-
-    /** Checks that a store's keys are those of the given shard. */
-    private static void checkPosition(LogKV store, Path path, int shard, int shards) {
-        if (shards > 1 && store.findBucket(Replica.STATE_BUCKET) == null && hasKeys(store)) {
-            throw new IllegalStateException(
-                    "the store in %s was never a shard, so it cannot be shard %s of %s"
-                            .formatted(path, shard, shards));
-        }
-    }
-
-    private static boolean hasKeys(LogKV store) {
-        return store.first() != null
-                || store.bucketNames().stream()
-                        .anyMatch(
-                                name ->
-                                        !name.equals(SERVER_STATE)
-                                                && store.bucket(name).first() != null);
     }
 
     /** Creates all stores atomically, so that a missing shard always means missing data. */
     private int createShards(int shards) throws IOException {
         Path unfinished = directory.resolve(SHARDS + UNFINISHED);
-        deleteTree(unfinished);
+        DurableFiles.deleteTree(unfinished);
         for (int shard = 0; shard < shards; shard++) {
             Path store = unfinished.resolve(Integer.toString(shard), STORE);
-            create(store);
+            DurableFiles.createDirectories(store);
             LogKV.open(store).close();
             crashPoint.run();
         }
@@ -249,9 +237,10 @@ final class StoreAdoption {
     }
 
     private void mark() throws IOException {
-        create(directory);
+        DurableFiles.createDirectories(directory);
         if (isMarked()) {
-            sync(directory); // the process that renamed it may have crashed before the sync
+            DurableFiles.sync(
+                    directory); // the process that renamed it may have crashed before the sync
             return;
         }
         Path unfinished = directory.resolve(UNFINISHED_MARKER);
@@ -291,35 +280,14 @@ final class StoreAdoption {
         }
     }
 
-    /** Creates a directory and its missing parents durably. */
-    private void create(Path path) throws IOException {
-        Path parent = path.toAbsolutePath().getParent();
-        if (parent != null && !Files.isDirectory(path)) {
-            create(parent);
-            Files.createDirectory(path);
-            sync(parent);
-            crashPoint.run();
-        }
-    }
-
     /** Renames within a directory, durably, and after the moves into what is renamed. */
     private void rename(Path from, Path to) throws IOException {
         if (Files.isDirectory(from)) {
-            sync(from);
-            sync(directory);
+            DurableFiles.sync(from);
+            DurableFiles.sync(directory);
         }
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.move(from, to);
         crashPoint.run();
-        sync(to.resolveSibling("."));
-    }
-
-    private static void sync(Path path) throws IOException {
-        // Windows cannot open a directory, and journals its changes itself.
-        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
     }
 
     private static FileChannel open(Path lock) throws IOException {
@@ -328,15 +296,6 @@ final class StoreAdoption {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS);
-    }
-
-    private static void deleteTree(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            for (String name : list(path)) {
-                deleteTree(path.resolve(name));
-            }
-        }
-        Files.deleteIfExists(path);
     }
 
     private UncheckedIOException failure(IOException e) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
+import dev.logkv.server.spi.Replica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +92,18 @@ class StoreAdoptionTest {
 
         createStore(root);
         assertRefused(root, 0, "both a store and the directory 'shards'");
+    }
+
+    @Test
+    void found_dataThatIsNoShard_isRefused() {
+        try (LogKV store = LogKV.open(root.resolve("reserved"))) {
+            store.bucket(Replica.STATE_BUCKET).put(bytes("applied"), bytes("for a job"));
+        }
+        createStore(store(root.resolve("plain"), 0));
+        LogKV.open(store(root.resolve("plain"), 1)).close();
+
+        assertRefused(root.resolve("reserved"), 0, "which a cluster reserves");
+        assertRefused(root.resolve("plain"), 0, "was never a shard");
     }
 
     @Test
