@@ -52,7 +52,8 @@ public final class RatisProvider implements ClusterProvider {
         try {
             Identity recorded = NodeDirectory.identity(settings.directory());
             check(settings, recorded);
-            String id = recorded == null ? Identity.newId() : recorded.id();
+            boolean recovers = settings.start() instanceof NodeSettings.Recover;
+            String id = recorded == null || recovers ? Identity.newId() : recorded.id();
             var network = new PeerNetwork(settings.credentials());
             opened.push(network);
             // Before the directory changes, so that a port in use leaves it as it was.
@@ -67,7 +68,7 @@ public final class RatisProvider implements ClusterProvider {
             }
             Identity identity =
                     recorded != null
-                            ? recorded
+                            ? resume(directory, network, settings, recorded, id)
                             : settings.start() instanceof NodeSettings.Join join
                                     ? join(directory, network, join, id, settings.address())
                                     : Founding.found(directory, settings, id, shards, Map.of());
@@ -83,7 +84,8 @@ public final class RatisProvider implements ClusterProvider {
 
     private static void check(NodeSettings settings, @Nullable Identity recorded) {
         Path directory = settings.directory();
-        if (recorded == null && settings.start() instanceof NodeSettings.Restart) {
+        boolean recovers = settings.start() instanceof NodeSettings.Recover;
+        if (recorded == null && (recovers || settings.start() instanceof NodeSettings.Restart)) {
             throw new IllegalStateException(
                     directory + " does not belong to a member of a cluster");
         }
@@ -92,7 +94,7 @@ public final class RatisProvider implements ClusterProvider {
                     directory
                             + " already belongs to a member of a cluster; start it without --cluster-init. If that flag stayed, the node would found an empty cluster after losing its disk");
         }
-        if (recorded != null && !recorded.address().equals(settings.address())) {
+        if (recorded != null && !recovers && !recorded.address().equals(settings.address())) {
             throw new IllegalStateException(
                     "the other nodes know this one as "
                             + recorded.address().forClients()
@@ -100,6 +102,21 @@ public final class RatisProvider implements ClusterProvider {
                             + recorded.address().raftPort()
                             + "; to change that, remove it from the cluster and let it join with an empty directory");
         }
+    }
+
+    /** Returns the identity of a directory that is a member's. Only a recovery changes it. */
+    private static Identity resume(
+            NodeDirectory directory,
+            PeerNetwork network,
+            NodeSettings settings,
+            Identity recorded,
+            String id)
+            throws IOException {
+        if (settings.start() instanceof NodeSettings.Recover(String cluster)) {
+            return new Recovery(directory, settings, () -> {}).run(recorded, cluster, id, network);
+        }
+        Recovery.checkFinished(directory, recorded);
+        return recorded;
     }
 
     /** Returns the number of shards of a new cluster, or 0 for a node that joins. */

@@ -77,21 +77,22 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
     }
 
     TestNode start(NodeSettings.Start start) {
-        cluster =
-                new RatisProvider()
-                        .open(
-                                new NodeSettings(
-                                        directory,
-                                        start,
-                                        InetAddress.getLoopbackAddress(),
-                                        address,
-                                        null,
-                                        () -> Options.builder().segmentBytes(1 << 20),
-                                        32 << 20,
-                                        () -> Instant.ofEpochMilli(millis()),
-                                        _ -> {}));
+        cluster = new RatisProvider().open(settings(start));
         cluster.start(this);
         return this;
+    }
+
+    NodeSettings settings(NodeSettings.Start start) {
+        return new NodeSettings(
+                directory,
+                start,
+                InetAddress.getLoopbackAddress(),
+                address,
+                null,
+                () -> Options.builder().segmentBytes(1 << 20),
+                32 << 20,
+                () -> Instant.ofEpochMilli(millis()),
+                _ -> {});
     }
 
     TestNode join(TestNode member) {

@@ -9,16 +9,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shards set to found a cluster
  * @param member set to join one
+ * @param lostCluster set to found one from what a node has of that cluster
  */
 record ClusterOptions(
         @Nullable Integer shards,
         @Nullable Endpoint member,
+        @Nullable String lostCluster,
         @Nullable Integer raftPort,
         @Nullable String host,
         NodeSettings.@Nullable Credentials credentials) {
 
     boolean foundsOrJoins() {
-        return shards != null || member != null;
+        return shards != null || member != null || lostCluster != null;
     }
 
     boolean describesNode() {

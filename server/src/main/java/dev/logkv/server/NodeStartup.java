@@ -90,7 +90,7 @@ final class NodeStartup {
 
     /** Opens the node. A new one first checks its ports, because its address is then fixed. */
     Cluster open(Consumer<LogKV> preparer) {
-        if (recorded == null) {
+        if (!address.equals(recorded)) {
             Listener.checkFree(options.address());
             Optional.ofNullable(options.httpAddress()).ifPresent(Listener::checkFree);
         }
@@ -141,6 +141,12 @@ final class NodeStartup {
     }
 
     private NodeAddress checkedAddress(NodeAddress fixed, ServerOptions options) {
+        if (given.lostCluster() != null) { // no other node knows the address yet
+            return new NodeAddress(
+                    Objects.requireNonNullElse(given.host(), fixed.host()),
+                    Objects.requireNonNullElse(options.givenPort(), fixed.port()),
+                    Objects.requireNonNullElse(given.raftPort(), fixed.raftPort()));
+        }
         checkSame("port", options.givenPort(), fixed.port());
         checkSame("Raft port", given.raftPort(), fixed.raftPort());
         checkSame("advertised host", given.host(), fixed.host());
@@ -175,6 +181,9 @@ final class NodeStartup {
     private NodeSettings.Start start() {
         if (given.shards() != null) {
             return new NodeSettings.Found(given.shards());
+        }
+        if (given.lostCluster() != null) {
+            return new NodeSettings.Recover(given.lostCluster());
         }
         Endpoint member = given.member();
         return member == null

@@ -64,6 +64,7 @@ public final class ServerOptions {
                 new ClusterOptions(
                         builder.shards,
                         builder.member,
+                        builder.lostCluster,
                         builder.raftPort,
                         builder.advertisedHost,
                         builder.clusterTls);
@@ -103,6 +104,11 @@ public final class ServerOptions {
         if (cluster.shards() != null && cluster.member() != null) {
             throw new IllegalArgumentException(
                     "a node either founds a cluster or joins one, not both");
+        }
+        if (cluster.lostCluster() != null
+                && (cluster.shards() != null || cluster.member() != null)) {
+            throw new IllegalArgumentException(
+                    "a node that recovers a cluster neither founds nor joins one");
         }
     }
 
@@ -196,6 +202,7 @@ public final class ServerOptions {
         private InstantSource clock = InstantSource.system();
         private @Nullable Integer shards;
         private @Nullable Endpoint member;
+        private @Nullable String lostCluster;
         private @Nullable Integer raftPort;
         private @Nullable String advertisedHost;
         private NodeSettings.@Nullable Credentials clusterTls;
@@ -311,6 +318,18 @@ public final class ServerOptions {
          */
         public Builder clusterInit(int shards) {
             this.shards = (int) checked("shards", shards, 0, SHARDS_MAX);
+            return this;
+        }
+
+        /**
+         * Founds a new cluster from a member's directory, after its cluster has lost the majority
+         * for good. Writes that only the lost nodes had are gone. All other nodes must be stopped,
+         * and the directory must have every shard. The node's address may change.
+         *
+         * @param cluster the id of the lost cluster, so that a repeated start cannot recover again
+         */
+        public Builder clusterRecover(String cluster) {
+            lostCluster = Objects.requireNonNull(cluster);
             return this;
         }
 

@@ -33,6 +33,15 @@ final class NodeArguments {
     @Nullable String member;
 
     @Option(
+            names = "--cluster-recover",
+            paramLabel = "ID",
+            description =
+                    "Found a new cluster from this member of the cluster ID, which has lost its"
+                            + " majority for good. Writes that only the lost nodes had are gone. Stop"
+                            + " all nodes first, and give it only once.")
+    @Nullable String lostCluster;
+
+    @Option(
             names = "--raft-port",
             paramLabel = "PORT",
             description = "Port for other nodes. Default: --port plus 10000.")

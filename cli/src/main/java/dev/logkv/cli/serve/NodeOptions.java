@@ -40,6 +40,9 @@ final class NodeOptions {
             Endpoint member = Endpoint.parse(given.member);
             options.join(member.host(), member.port());
         }
+        if (given.lostCluster != null) {
+            options.clusterRecover(given.lostCluster);
+        }
         if (given.raftPort != null) {
             options.raftPort(NumberOption.checkedPort("--raft-port", given.raftPort, 1));
         }
@@ -52,6 +55,10 @@ final class NodeOptions {
     private static void checkStart(NodeArguments given, boolean isMember) {
         if (given.founds && given.member != null) {
             throw CommandFailure.usage("give either --cluster-init or --join, not both");
+        }
+        if (given.lostCluster != null && (given.foundsOrJoins() || !isMember)) {
+            throw CommandFailure.usage(
+                    "--cluster-recover needs the directory of a member, and neither --cluster-init nor --join");
         }
         if (given.founds && isMember) {
             throw CommandFailure.usage(

@@ -54,6 +54,13 @@ public record NodeSettings(
      */
     public record Join(Supplier<String> member) implements Start {}
 
+    /**
+     * Founds a new cluster from a member's directory, after its cluster has lost the majority.
+     *
+     * @param cluster the id of the lost cluster, so that a repeated start cannot recover again
+     */
+    public record Recover(String cluster) implements Start {}
+
     /** A node's key and certificate chain, and the issuers of the other nodes' certificates. */
     public record Credentials(
             PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
