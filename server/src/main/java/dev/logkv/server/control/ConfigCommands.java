@@ -5,7 +5,6 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.NotificationClasses;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
@@ -100,14 +99,11 @@ public final class ConfigCommands {
         if (call.count() > 4) {
             throw new IllegalArgumentException("in a cluster, set it with a command of its own");
         }
-        NotificationClasses classes = Settings.parseNotifications(value);
+        String classes = Settings.parseNotifications(value).setting();
         executor.dispatcher()
                 .replyLater(
-                        () -> cluster.configure(Settings.NOTIFICATIONS, classes.setting()),
-                        (reply, _) -> {
-                            executor.pubSub().setNotifications(classes);
-                            reply.ok();
-                        });
+                        () -> cluster.configure(Settings.NOTIFICATIONS, classes),
+                        (reply, _) -> reply.ok());
     }
 
     private static CommandException refused(String name, String reason) {

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * A topology in the terms of Redis Cluster, where each slot has a master, and a node is either a
  * master or the replica of one.
  *
- * <p>A node is a master if it leads any shard, or has none. A shard without a leader gets a
- * stand-in, because clients refuse to start, or fail commands at once, if a slot has no master.
+ * <p>A node is a master if it leads any shard. All others are replicas, even those without data,
+ * because clients send commands such as {@code DBSIZE} to every master. A shard without a leader
+ * gets a stand-in, because clients refuse to start, or fail commands at once, if a slot has no
+ * master.
  */
 final class Roles {
     private final Topology topology;
@@ -63,7 +65,7 @@ final class Roles {
         return topology.shards().stream().filter(shard -> master(shard).equals(member)).toList();
     }
 
-    /** Returns the master of a node's first shard, or null if the node is a master itself. */
+    /** Returns the master of a node's first shard, or else of shard 0; null for a master. */
     @Nullable Member masterOf(Member member) {
         return masters.contains(member)
                 ? null
@@ -71,7 +73,7 @@ final class Roles {
                         .filter(shard -> copy(shard, member) != null)
                         .map(this::master)
                         .findFirst()
-                        .orElse(null);
+                        .orElse(masters.getFirst());
     }
 
     /** Returns the nodes that are presented as the replicas of a node. */
@@ -95,10 +97,11 @@ final class Roles {
                 && (hasRole(shard, member, Role.FOLLOWER) || hasRole(shard, member, Role.LEADER));
     }
 
-    /** Returns whether all of a node's replicas are online. */
+    /** Returns whether a node has replicas, and all are online. */
     boolean isOnline(Member member) {
-        return topology.shards().stream()
-                .allMatch(shard -> copy(shard, member) == null || isOnline(shard, member));
+        List<Shard> held =
+                topology.shards().stream().filter(shard -> copy(shard, member) != null).toList();
+        return !held.isEmpty() && held.stream().allMatch(shard -> isOnline(shard, member));
     }
 
     /**

@@ -260,7 +260,8 @@ final class Router {
     /** A replica that does not lead sees no events, so it cannot serve watched keys. */
     private boolean allowsStaleRead(Client client, Command command) {
         if (!client.isReadOnly()) {
-            return false;
+            // Clients such as Jedis scan the replicas too, and do not follow a redirection there.
+            return command.name().equals("scan") && client.transaction() == null && onlyFollows();
         }
         Transaction transaction = client.transaction();
         return (transaction != null && Transaction.isExec(command))
@@ -268,6 +269,11 @@ final class Router {
                         && transaction.queue().stream()
                                 .noneMatch(queued -> queued.command().has(Flag.WRITE))
                 : command.has(Flag.READONLY);
+    }
+
+    private boolean onlyFollows() {
+        return cluster.topology().shards().stream()
+                .allMatch(shard -> moved(shard.firstSlot()) != null);
     }
 
     /** The time counts per shard, so that the requests of a pipeline do not wait one by one. */

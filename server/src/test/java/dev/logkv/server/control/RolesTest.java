@@ -19,14 +19,14 @@ class RolesTest {
     private static final String IDS = "abcde";
 
     @Test
-    void nodes_thatLeadFollowOrHoldNothing_areMastersReplicasAndMastersWithoutSlots() {
+    void nodes_thatLeadFollowOrHoldNothing_areMastersOnlyIfTheyLead() {
         assertThat(TopologyReplies.nodes(roles("abcde", "LFF--", "F-LF-", "LFF--")).lines())
                 .containsExactly(
                         "a h:0@10 master - 0 0 4 connected 0-5461 10923-16383",
                         "b h:1@11 myself,slave a 0 0 4 connected",
                         "c h:2@12 master - 0 0 2 connected 5462-10922",
                         "d h:3@13 slave c 0 0 2 connected",
-                        "e h:4@14 master - 0 0 0 connected");
+                        "e h:4@14 slave a 0 0 4 connected");
     }
 
     @Test
@@ -38,8 +38,7 @@ class RolesTest {
                         "a h:0@10 slave,fail c 0 0 2 disconnected",
                         "c h:2@12 master - 0 0 2 connected 0-16383");
         assertThat(roles.topology().members().stream().filter(roles::isOnline).map(Member::id))
-                .contains("c", "d")
-                .doesNotContain("a", "b");
+                .containsExactly("c", "d");
     }
 
     @Test

@@ -67,6 +67,14 @@ class AllKeysTest {
     }
 
     @Test
+    void scan_onANodeThatFollowsEveryShard_readsItsReplicas() {
+        List.of(0, 1, 2).forEach(shard -> node.cluster().setLeader(shard, OTHER));
+
+        assertThat(scan()).hasSize(4);
+        node.expect("KEYS *", "-MOVED 0 127.0.0.1:7001");
+    }
+
+    @Test
     void scan_whoseShardHasMoved_isRedirected() {
         node.cluster().setLeader(1, OTHER);
         node.expect("SCAN " + Database.cursorOf(6000), "-MOVED 6000 127.0.0.1:7001");
