@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 final class ShardPreparation {
     private static final System.Logger LOG = System.getLogger(ShardPreparation.class.getName());
 
-    /** What one command can write in a cluster: a log entry, less the rest of its round. */
-    private static final long COMMAND_BYTES_MAX = 3 << 20;
+    /** A command can write 3 MiB in a cluster, which includes the keys of a string's pages. */
+    private static final long VALUE_BYTES_MAX = 3_000_000;
 
     private static final int EXAMPLES_MAX = 5;
 
@@ -86,8 +86,8 @@ final class ShardPreparation {
                     System.Logger.Level.WARNING,
                     String.format(
                             Locale.ROOT,
-                            "values larger than the %,d bytes that one command can write in a cluster: %,d, such as %s. They can be read and deleted, but not copied or written again at that size",
-                            COMMAND_BYTES_MAX,
+                            "values larger than %,d bytes, which is about what one command can write in a cluster: %,d, such as %s. They can be read and deleted, but not copied or written again at that size",
+                            VALUE_BYTES_MAX,
                             largeValues,
                             String.join(", ", examples)));
         }
@@ -102,7 +102,7 @@ final class ShardPreparation {
     }
 
     private void check(long valueBytes, Supplier<String> description) {
-        if (valueBytes > COMMAND_BYTES_MAX && largeValues++ < EXAMPLES_MAX) {
+        if (valueBytes > VALUE_BYTES_MAX && largeValues++ < EXAMPLES_MAX) {
             examples.add(description.get());
         }
     }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketView {
     private final Overlay overlay;
+    private final String name;
     private final @Nullable Bucket stored;
 
     /** Null to read the latest data. */
@@ -46,9 +47,10 @@ public final class BucketView {
     /** The time at which stored entries must be live, or null if the store's clock decides. */
     private @Nullable Instant liveAt;
 
-    BucketView(Overlay overlay, @Nullable Bucket stored, @Nullable Snapshot snapshot) {
+    BucketView(Overlay overlay, String name, @Nullable Bucket stored, @Nullable Snapshot snapshot) {
         this.snapshot = snapshot;
         this.overlay = overlay;
+        this.name = name;
         this.stored = stored;
     }
 
@@ -134,7 +136,8 @@ public final class BucketView {
         if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
             return;
         }
-        long bytes = (long) Write.OVERHEAD_BYTES + from.length + (to == null ? 0 : to.length);
+        long bytes =
+                headerBytes() + Write.OVERHEAD_BYTES + from.length + (to == null ? 0 : to.length);
         deleted.add(
                 range,
                 undo ->
@@ -156,8 +159,15 @@ public final class BucketView {
         Write previous = writes.get(key);
         overlay.beforeChange(
                 new Restore(this, key, previous),
-                (next == null ? 0 : next.bytes()) - (previous == null ? 0 : previous.bytes()));
+                headerBytes()
+                        + (next == null ? 0 : next.bytes())
+                        - (previous == null ? 0 : previous.bytes()));
         set(key, next);
+    }
+
+    /** The first change also adds the bucket's name to the effects, in UTF-8. */
+    private long headerBytes() {
+        return hasChanges() ? 0 : 3L * name.length();
     }
 
     private void set(Bytes key, @Nullable Write write) {
@@ -246,7 +256,7 @@ public final class BucketView {
         return !writes.isEmpty() || !deleted.isEmpty();
     }
 
-    Effects.Changes changes(String name) {
+    Effects.Changes changes() {
         return new Effects.Changes(name, deleted.toList(), writes.values());
     }
 }

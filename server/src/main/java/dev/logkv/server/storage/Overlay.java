@@ -83,7 +83,9 @@ public final class Overlay {
             if (isolated && snapshot == null && store != null) {
                 snapshot = store.snapshot();
             }
-            view = new BucketView(this, store == null ? null : store.findBucket(name), snapshot);
+            view =
+                    new BucketView(
+                            this, name, store == null ? null : store.findBucket(name), snapshot);
             buckets.put(name, view);
         }
         return view;
@@ -184,9 +186,9 @@ public final class Overlay {
         try {
             var changed = new ArrayList<Effects.Changes>();
             buckets.forEach(
-                    (name, view) -> {
+                    (_, view) -> {
                         if (view.hasChanges()) {
-                            changed.add(view.changes(name));
+                            changed.add(view.changes());
                         }
                     });
             return new Effects(changed, bytes, grows);

@@ -3,12 +3,16 @@ package dev.logkv.server.executor;
 import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster.Publication;
+import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,6 +48,29 @@ class ClusterPubSubTest {
                 .received(new Publication(Text.bytes("news"), Text.bytes("1"), false));
         assertThat(subscriber.read()).isEqualTo("[pmessage, n*, news, 1]");
         assertThat(published()).isEmpty();
+    }
+
+    @Test
+    void received_fasterThanDelivered_isDroppedBeyondTheLimit() {
+        var large = new Publication(Text.bytes("news"), new byte[600 << 10], false);
+        var cluster =
+                new FakeCluster(1) {
+                    /** Runs on the event loop, which thus delivers nothing meanwhile. */
+                    @Override
+                    public void publish(Publication publication) {
+                        IntStream.range(0, 100).forEach(_ -> observer().received(large));
+                    }
+                };
+        ServerOptions options = ServerOptions.builder().port(0).memoryBytes(11 << 20).build();
+        try (LogKVServer server = cluster.serve(options);
+                var subscriber = new RespClient(server.address())) {
+            subscriber.run("SUBSCRIBE news");
+            server.execute("PUBLISH", "other", "start");
+
+            assertThat(subscriber.read()).startsWith("[message, news");
+            assertThat(subscriber.read()).startsWith("[message, news");
+            assertThat(subscriber.run("PING")).isEqualTo("[pong, ]");
+        }
     }
 
     @Test

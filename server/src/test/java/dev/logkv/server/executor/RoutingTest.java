@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -195,6 +196,21 @@ class RoutingTest {
                         "-OOM the data that the command writes exceeds the limit of 3,145,728 bytes for one commit; nothing was changed. Work in smaller parts");
         node.replica(0).store().bucket("b").put(Text.bytes("k"), new byte[5 << 20]);
         assertThat(node.run("KV.GET b k")).hasSize(5 << 20);
+    }
+
+    @Test
+    void transaction_onManyBuckets_countsTheirNames() {
+        node.restart(1, _ -> {});
+        RespClient client = node.client().send("MULTI");
+        int buckets = 9_000;
+        for (int i = 0; i < buckets; i++) {
+            client.send("KV.PUT", "n".repeat(250) + i, "k", "v");
+        }
+        assertThat(Stream.generate(client::read).limit(buckets + 1L))
+                .containsOnly("+OK", "+QUEUED");
+        assertThat(client.run("EXEC"))
+                .startsWith("-EXECABORT")
+                .contains("3,145,728 bytes for one commit");
     }
 
     @Test

@@ -93,7 +93,7 @@ class OverlayTest {
         }
         overlay.release();
 
-        assertThat(overlay.bytes()).isEqualTo(100_001 + Write.OVERHEAD_BYTES);
+        assertThat(overlay.bytes()).isEqualTo(100_001 + Write.OVERHEAD_BYTES + 3); // and the name
     }
 
     @Test
