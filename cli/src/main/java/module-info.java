@@ -8,7 +8,7 @@ module dev.logkv.cli {
     requires tools.jackson.core;
     requires static org.jspecify;
 
-    // only for 'serve', for which the launcher adds them
+    // only for 'serve', 'cluster' and 'demo --cluster', for which the launcher adds them
     requires static dev.logkv.server;
     requires static java.logging;
     requires static jdk.management;
@@ -19,6 +19,8 @@ module dev.logkv.cli {
     opens dev.logkv.cli.admin to
             info.picocli;
     opens dev.logkv.cli.backup to
+            info.picocli;
+    opens dev.logkv.cli.cluster to
             info.picocli;
     opens dev.logkv.cli.data to
             info.picocli;

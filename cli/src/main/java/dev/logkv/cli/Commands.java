@@ -10,6 +10,7 @@ import dev.logkv.cli.backup.BackupCommand;
 import dev.logkv.cli.backup.BackupsCommand;
 import dev.logkv.cli.backup.CheckpointCommand;
 import dev.logkv.cli.backup.RestoreCommand;
+import dev.logkv.cli.cluster.ClusterCommand;
 import dev.logkv.cli.command.CommandTree;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Streams;
@@ -61,6 +62,7 @@ public final class Commands implements CommandTree {
         COMMANDS.put("export", ExportCommand.class);
         COMMANDS.put("shell", ShellCommand.class);
         COMMANDS.put("serve", ServeCommand.class);
+        COMMANDS.put("cluster", ClusterCommand.class);
         COMMANDS.put("stats", StatsCommand.class);
         COMMANDS.put("flush", FlushCommand.class);
         COMMANDS.put("compact", CompactCommand.class);

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +52,7 @@ class MainTest {
     void everyCommandAndOption_hasHelp() {
         List<String> silent = new ArrayList<>();
         CommandLine root = commandLine();
-        for (CommandLine command : root.getSubcommands().values()) {
+        for (CommandLine command : descendants(root).toList()) {
             CommandSpec spec = command.getCommandSpec();
             if (spec.usageMessage().header().length == 0) {
                 silent.add(spec.name());
@@ -83,6 +84,7 @@ class MainTest {
                         "export",
                         "shell",
                         "serve",
+                        "cluster",
                         "stats",
                         "flush",
                         "compact",
@@ -97,6 +99,11 @@ class MainTest {
         assertThat(silent).isEmpty();
     }
 
+    private static Stream<CommandLine> descendants(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .flatMap(child -> Stream.concat(Stream.of(child), descendants(child)));
+    }
+
     private static void assertNamed(CommandLine command, String name) {
         Class<?> type = command.getCommand().getClass();
         assertThat(type.getAnnotation(Command.class).name()).isEqualTo(name);
@@ -104,11 +111,12 @@ class MainTest {
 
     @Test
     void everyHelp_keepsItsExamplesOnOneLine() {
-        for (CommandLine command : commandLine().getSubcommands().values()) {
-            Cli.Result result = Cli.run(command.getCommandName(), "--help");
+        for (CommandLine command : descendants(commandLine()).toList()) {
+            String name = command.getCommandSpec().qualifiedName();
+            Cli.Result result = Cli.run(Stream.of((name + " --help").split(" ")).skip(1).toArray());
 
             assertThat(result.exitCode()).isZero();
-            assertThat(result.out()).contains("Usage: logkv " + command.getCommandName());
+            assertThat(result.out()).contains("Usage: " + name);
             assertThat(result.out().lines())
                     .contains(command.getCommandSpec().usageMessage().footer());
         }

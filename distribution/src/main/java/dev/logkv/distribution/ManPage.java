@@ -32,12 +32,7 @@ final class ManPage {
         page.append(".SH DESCRIPTION\n");
         appendHelp(page, command);
         page.append(".SH COMMANDS\n");
-        Map<String, CommandLine> commands = new TreeMap<>(command.getSubcommands());
-        commands.forEach(
-                (name, subcommand) -> {
-                    page.append(".SS ").append(name).append('\n');
-                    appendHelp(page, subcommand);
-                });
+        appendSubcommands(page, "", command);
         page.append(
                 """
                 .SH ENVIRONMENT
@@ -57,6 +52,16 @@ final class ManPage {
                 Caches that speed up startup. They are safe to delete.
                 """);
         return page.toString();
+    }
+
+    private static void appendSubcommands(StringBuilder page, String prefix, CommandLine parent) {
+        Map<String, CommandLine> commands = new TreeMap<>(parent.getSubcommands());
+        commands.forEach(
+                (name, subcommand) -> {
+                    page.append(".SS ").append(prefix).append(name).append('\n');
+                    appendHelp(page, subcommand);
+                    appendSubcommands(page, prefix + name + " ", subcommand);
+                });
     }
 
     /** Appends a command's help in no-fill mode, so that it looks as it does on a terminal. */

@@ -17,6 +17,8 @@ public final class TemporaryPath implements AutoCloseable {
     private final Path path;
     private final Thread hook = new Thread(this::delete, "delete what is temporary");
 
+    private volatile Runnable release = () -> {};
+
     private TemporaryPath(Path path) {
         this.path = path;
         Runtime.getRuntime().addShutdownHook(hook);
@@ -44,6 +46,11 @@ public final class TemporaryPath implements AutoCloseable {
         return path;
     }
 
+    /** Sets an action that stops what writes to the path. It may run twice, on any thread. */
+    public void beforeDeleting(Runnable action) {
+        release = action;
+    }
+
     @Override
     public void close() {
         delete();
@@ -58,7 +65,8 @@ public final class TemporaryPath implements AutoCloseable {
         }
     }
 
-    private void delete() {
+    private synchronized void delete() {
+        release.run();
         if (!Files.exists(path)) {
             return;
         }

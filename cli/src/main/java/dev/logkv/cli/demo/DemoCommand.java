@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,18 +27,26 @@ import picocli.CommandLine.ParentCommand;
                     + " and checks that every acknowledged write survived, that no transaction"
                     + " was partially applied, and that a replica built from the change feed"
                     + " equals the store. Takes well under a minute. The exit code is 1 if"
-                    + " anything is missing or corrupt."
+                    + " anything is missing or corrupt.",
+            "With --cluster, it starts three nodes on this machine, kills the leader while it"
+                    + " writes, and checks every acknowledged write on the new leader."
         },
         footer = {
             "",
             "Examples:",
             "  logkv demo",
+            "  logkv demo --cluster",
             "  logkv demo --seed 7 --dir market       keeps the store for inspection",
             "  logkv demo --trades trades.csv"
         })
 public final class DemoCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
+
+    @Option(
+            names = "--cluster",
+            description = "Run a cluster of three nodes on free ports, instead of one store.")
+    private boolean isCluster;
 
     @Option(
             names = "--trades",
@@ -53,7 +62,7 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of trades to write before the first kill. Default: 300,000, or"
-                            + " all trades of the file.")
+                            + " all trades of the file; 1,000 with --cluster.")
     private @Nullable Integer count;
 
     @Option(
@@ -77,26 +86,42 @@ public final class DemoCommand implements Callable<Integer> {
         if (count != null && count < 1) {
             throw CommandFailure.usage("--count is " + count + "; must be at least 1");
         }
+        if (isCluster && count != null && count > ClusterDemo.COUNT_MAX) {
+            throw CommandFailure.usage(
+                    "--count is "
+                            + count
+                            + "; with --cluster it must be at most "
+                            + ClusterDemo.COUNT_MAX);
+        }
         FeedSource source =
                 trades == null ? new FeedSource.Simulated(seed) : FeedSource.FromFile.read(trades);
         if (directory != null) {
-            return run(emptyDirectory(directory), source);
+            return run(emptyDirectory(directory), source, _ -> {});
         }
         try (var temporary = TemporaryPath.directory("logkv-demo-")) {
-            return run(temporary.path(), source);
+            return run(temporary.path(), source, temporary::beforeDeleting);
         }
     }
 
-    private int run(Path store, FeedSource source) throws IOException {
+    /**
+     * Runs a demo and returns the exit code.
+     *
+     * @param cleanup takes an action that must precede the deletion of the directory
+     */
+    private int run(Path store, FeedSource source, Consumer<Runnable> cleanup) throws IOException {
         Output out = context.streams().out();
         Style style = Style.of(context.streams());
-        int trades = count != null ? count : source.usualCount();
+        int trades =
+                count != null ? count : isCluster ? ClusterDemo.USUAL_COUNT : source.usualCount();
         out.line(style.bold("LogKV demo: a market feed"));
         Table.aligningLeft(2)
                 .row("feed", source.description())
                 .row("store", store + (directory == null ? " (temporary; --dir DIR keeps it)" : ""))
                 .render(style)
                 .forEach(out::line);
+        if (isCluster) {
+            return ClusterDemo.run(store, source.begin(), trades, context.streams(), cleanup);
+        }
         boolean isGood = new Demo(store, source, trades, seed, out, style).run();
         return isGood ? ExitCodes.OK : ExitCodes.ABSENT;
     }

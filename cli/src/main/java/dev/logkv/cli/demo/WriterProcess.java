@@ -4,7 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -23,22 +22,13 @@ final class WriterProcess {
 
     /** Starts the writer with the JVM and the code of this process. */
     static WriterProcess start(Path directory, FeedSource feed, long skip) throws IOException {
-        var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
-        command.addAll(code());
-        command.addAll(List.of(directory.toString(), feed.toArgument(), Long.toString(skip)));
+        List<String> command =
+                ChildJava.command(
+                        List.of(),
+                        FeedWriter.class.getName(),
+                        List.of(directory.toString(), feed.toArgument(), Long.toString(skip)));
         return new WriterProcess(
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
-    }
-
-    private static List<String> code() {
-        String modulePath = System.getProperty("jdk.module.path");
-        Module module = FeedWriter.class.getModule();
-        return modulePath != null && module.isNamed()
-                ? List.of(
-                        "-p", modulePath, "-m", module.getName() + "/" + FeedWriter.class.getName())
-                : List.of("-cp", System.getProperty("java.class.path"), FeedWriter.class.getName());
     }
 
     /**

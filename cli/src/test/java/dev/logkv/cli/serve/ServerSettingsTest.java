@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +101,53 @@ class ServerSettingsTest {
     }
 
     @Test
+    void clusterArguments_thatAreWrong_nameTheirOption() throws IOException {
+        String file = file(new byte[] {'x'}).toString();
+        Map<String, String> reasons =
+                Map.of(
+                        "--cluster-init --join h:1", "either --cluster-init or --join",
+                        "--cluster-init --shards 0", "--shards is 0; must be between 1 and 256",
+                        "--cluster-init --shards 257", "--shards is 257",
+                        "--join h:1 --shards 2", "--shards needs --cluster-init",
+                        "--join h:1 --raft-port 0", "--raft-port is 0",
+                        "--advertise db1", "does not belong to a cluster; add --join",
+                        "--join h:1 --cluster-tls-ca FILE", "needs all of --cluster-tls-cert",
+                        "--join h:1 --bind 0.0.0.0 --password-file FILE", "needs --advertise",
+                        "--join h:1 --bind 0.0.0.0 --password-file FILE --advertise db1",
+                                "nodes must authenticate");
+
+        reasons.forEach(
+                (arguments, reason) ->
+                        fails(
+                                () ->
+                                        settings(
+                                                Stream.of(arguments.split(" "))
+                                                        .map(word -> word.replace("FILE", file))
+                                                        .toArray(String[]::new)),
+                                ExitCodes.USAGE,
+                                reason));
+        fails(
+                () ->
+                        settings(
+                                "--cluster-init",
+                                "--cluster-tls-cert",
+                                file,
+                                "--cluster-tls-key",
+                                file,
+                                "--cluster-tls-ca",
+                                file),
+                ExitCodes.BAD_INPUT,
+                "no certificate");
+    }
+
+    @Test
+    void membersDirectory_acceptsJoin_butNotClusterInit() throws IOException {
+        assertThat(settings(true, "--join", "h:1", "--raft-port", "9").protection())
+                .startsWith("no TLS");
+        fails(() -> settings(true, "--cluster-init"), ExitCodes.USAGE, "without --cluster-init");
+    }
+
+    @Test
     void clientsMax_aboveTheLimitOnOpenFiles_isLowered_withAWarning() {
         var warnings = new ArrayList<String>();
 
@@ -122,9 +171,14 @@ class ServerSettingsTest {
     }
 
     private static ServerSettings settings(String... arguments) throws IOException {
+        return settings(false, arguments);
+    }
+
+    private static ServerSettings settings(boolean isMember, String... arguments)
+            throws IOException {
         return ServerSettings.of(
                 CommandLine.populateCommand(new ServeArguments(), arguments),
-                false,
+                isMember,
                 STREAMS,
                 _ -> {});
     }

@@ -1,0 +1,33 @@
+package dev.logkv.cli.cluster;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code cluster} command, which only groups its subcommands. */
+@Command(
+        name = "cluster",
+        header = "Inspect or change a cluster.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {StatusCommand.class, RemoveCommand.class, RebalanceCommand.class},
+        description =
+                "Connects to the client port of any node. 'logkv serve' founds a cluster with"
+                        + " --cluster-init, and adds a node with --join.",
+        footer = {
+            "",
+            "Examples:",
+            "  logkv cluster status --server db1:6379",
+            "  logkv cluster remove db3:6379 --server db1:6379",
+            "  logkv cluster rebalance --server db1:6379"
+        })
+public final class ClusterCommand implements Runnable {
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "no command given: status, remove or rebalance");
+    }
+}

@@ -1,0 +1,116 @@
+package dev.logkv.cli.cluster;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.option.PasswordSource;
+import dev.logkv.cli.option.PemFiles;
+import dev.logkv.server.client.BlockingClient;
+import dev.logkv.server.client.ClientTls;
+import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.client.ErrorReply;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection to one node of a cluster. After a connection failure, which is an {@link
+ * UncheckedIOException}, the next call goes to another member. Not thread-safe.
+ */
+final class ClusterConnection implements AutoCloseable {
+
+    /** Longer than a node takes to give up on a change of the placement. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Function<Endpoint, BlockingClient> connector;
+
+    /** The current node, followed by the other known ones. */
+    private final Set<Endpoint> nodes = new LinkedHashSet<>();
+
+    private @Nullable BlockingClient client;
+
+    ClusterConnection(Endpoint first, Function<Endpoint, BlockingClient> connector) {
+        this.connector = connector;
+        nodes.add(first);
+    }
+
+    /** Checks the arguments and reads the files that they name. The first call connects. */
+    static ClusterConnection of(ServerArguments given) throws IOException {
+        Endpoint first = Endpoint.parse(given.address);
+        String password = PasswordSource.read(given.passwordFile, given.streams());
+        ClientTls tls = tls(given);
+        return new ClusterConnection(
+                first, node -> new BlockingClient(node, password, tls, REPLY_TIMEOUT));
+    }
+
+    private static @Nullable ClientTls tls(ServerArguments given) throws IOException {
+        if ((given.certificates == null) != (given.key == null)) {
+            throw CommandFailure.usage("a client certificate needs both --tls-cert and --tls-key");
+        }
+        if (!given.tls && given.key == null && given.authorities == null) {
+            return null;
+        }
+        return PemFiles.read(
+                () -> ClientTls.read(given.certificates, given.key, given.authorities),
+                given.certificates,
+                given.key,
+                given.authorities);
+    }
+
+    /** Returns the status as the current node knows it. */
+    ClusterStatus status() {
+        try {
+            ClusterStatus status = ClusterStatus.parse(String.valueOf(call("CLUSTER", "STATUS")));
+            Endpoint current = nodes.iterator().next();
+            List<Endpoint> members =
+                    status.members().stream().map(ClusterStatus.Member::address).toList();
+            nodes.removeIf(node -> !node.equals(current) && !members.contains(node));
+            nodes.addAll(members);
+            return status;
+        } catch (ErrorReply e) {
+            throw CommandFailure.unusable(e.getMessage() + advice(e));
+        }
+    }
+
+    private static String advice(ErrorReply refusal) {
+        if (refusal.isAboutPassword()) {
+            return "; check --password-file and " + PasswordSource.VARIABLE;
+        }
+        return refusal.code().equals("ERR") ? "; --server must be a node of a LogKV cluster" : "";
+    }
+
+    /**
+     * Runs a command.
+     *
+     * @throws ErrorReply if the node refuses it
+     */
+    @Nullable String call(String... command) {
+        Endpoint node = nodes.iterator().next();
+        try {
+            if (client == null) {
+                client = connector.apply(node);
+            }
+            return client.call(command);
+        } catch (UncheckedIOException e) {
+            close();
+            nodes.remove(node);
+            nodes.add(node);
+            throw e;
+        } catch (ErrorReply e) {
+            throw e;
+        } catch (IllegalStateException e) {
+            throw CommandFailure.unusable(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.logkv.cli.demo;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds command lines that run a class of this program in a child process, on the same JVM. */
+final class ChildJava {
+
+    private ChildJava() {}
+
+    static List<String> command(List<String> options, String mainClass, List<String> arguments) {
+        var command = new ArrayList<String>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
+        command.addAll(options);
+        String classPath = System.getProperty("java.class.path", "");
+        if (!classPath.isEmpty()) {
+            command.addAll(List.of("-cp", classPath));
+        }
+        String modulePath = System.getProperty("jdk.module.path");
+        Module module = ChildJava.class.getModule();
+        command.addAll(
+                modulePath != null && module.isNamed()
+                        ? List.of("-p", modulePath, "-m", module.getName() + "/" + mainClass)
+                        : List.of(mainClass));
+        command.addAll(arguments);
+        return command;
+    }
+}
