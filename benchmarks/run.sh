@@ -25,8 +25,8 @@ if [ "${1:-}" = micro ]; then
         org.openjdk.jmh.Main -foe true "$@"
 fi
 
-if [ "${1:-}" = server ]; then
-    # Its peers are external programs.
+if [ "${1:-}" = server ] || [ "${1:-}" = cluster ]; then
+    # Their peers are external programs.
     build benchmarks
 else
     # The first build downloads about 130 MB of other stores.

@@ -2,6 +2,7 @@ package dev.logkv.benchmarks;
 
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
+import dev.logkv.benchmarks.server.ClusterCommand;
 import dev.logkv.benchmarks.server.ServerCommand;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
@@ -35,6 +36,7 @@ public final class Benchmarks {
         Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
         root.addSubcommand(new CommandLine(new RecordCommand()).setStopAtPositional(true));
         root.addSubcommand(ServerCommand.commandLine());
+        root.addSubcommand(ClusterCommand.commandLine());
         root.getCommandSpec().usageMessage().footer(footer());
         return root.setUsageHelpWidth(HELP_COLUMNS)
                 .setAllowSubcommandsAsOptionParameters(true)

@@ -101,6 +101,8 @@ class BenchmarksTest {
         "server rates --tests none, 2, unknown test none",
         "server synced --pipelines 0, 2, --pipelines is 0",
         "server queues --servers none, 2, unknown server none",
+        "cluster rates --in-flight 9999 --connections 1, 2, --in-flight is 9",
+        "cluster costs --shards 49, 2, --shards is 49",
         "server large --keys 0, 2, --keys is 0"
     })
     void arguments_thatRunNothing_giveAMessageAndAnExitCode(String line, int exit, String message) {

@@ -26,6 +26,22 @@ final class Connection implements Closeable {
     private final OutputStream out;
     private final StringBuilder unsent = new StringBuilder();
 
+    /** An error reply, after which the connection can still be used. */
+    static final class ErrorReply extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final String text;
+
+        ErrorReply(String text) {
+            super("error reply: " + text);
+            this.text = text;
+        }
+
+        String[] words() {
+            return text.split(" ");
+        }
+    }
+
     Connection(InputStream in, OutputStream out) {
         this.in = new BufferedInputStream(in, BUFFER_BYTES);
         this.out = out;
@@ -85,7 +101,7 @@ final class Connection implements Closeable {
         String rest = line.substring(Math.min(1, line.length()));
         return switch (line.isEmpty() ? ' ' : line.charAt(0)) {
             case '+', ':' -> rest;
-            case '-' -> throw new IOException("error reply: " + rest);
+            case '-' -> throw new ErrorReply(rest);
             case '$' -> rest.equals("-1") ? NIL : readBulk(Integer.parseInt(rest));
             case '*' -> rest.equals("-1") ? NIL : readArray(Integer.parseInt(rest));
             default -> throw new IOException("malformed reply: " + line);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
  * and restarts after a graceful stop and after SIGKILL under write load. The key count and a sample
  * of the values are verified after the load and after each restart.
  */
-final class Large extends Part {
+final class Large extends ServerPart {
 
     private static final int LOAD_STEPS = 20;
     private static final int KILL_PIPELINE = 16;

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What the server benchmarks share: common options, the sandbox, the report and the exit code. */
+/** What the benchmarks of servers share: options, the sandbox, the report and the exit code. */
 abstract class Part implements Callable<Integer> {
 
     /** The first call of the launcher in a checkout builds it. */
@@ -28,25 +29,16 @@ abstract class Part implements Callable<Integer> {
     @Option(names = "--logkv", paramLabel = "PROGRAM", description = "LogKV's launcher.")
     private String logkv = "./logkv";
 
-    @Option(names = "--redis-server", paramLabel = "PROGRAM", description = "Redis.")
-    private String redisServer = "redis-server";
-
-    @Option(names = "--kvrocks", paramLabel = "PROGRAM", description = "Kvrocks.")
-    private String kvrocks = "kvrocks";
-
-    @Option(names = "--redis-benchmark", paramLabel = "PROGRAM", description = "The load tool.")
-    private String redisBenchmark = "redis-benchmark";
-
     @Option(
             names = "--first-port",
             paramLabel = "PORT",
-            description = "The first of up to six consecutive loopback ports; 0 for any.")
+            description = "The first of up to 40 consecutive loopback ports; 0 for any.")
     private int firstPort;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Time limit of a start, a stop, a reply or a run of redis-benchmark.")
+            description = "Time limit of a start, a stop, a reply or a run of the load.")
     private int timeoutSeconds = 60;
 
     @Option(
@@ -55,7 +47,7 @@ abstract class Part implements Callable<Integer> {
             description = "Where the temporary stores are created.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "--output", paramLabel = "DIR", description = "Receives server-PART.md.")
+    @Option(names = "--output", paramLabel = "DIR", description = "Receives the report.")
     private Path output = Path.of("benchmarks/target/report");
 
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
@@ -63,21 +55,24 @@ abstract class Part implements Callable<Integer> {
 
     private final List<String> notes = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
-    private int serversCreated;
+    private int portsTaken;
 
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
     abstract void validate();
+
+    abstract String peerProgram(ServerKind kind);
 
     /** Measures, and adds the results to the page; also those obtained before a failure. */
     abstract void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException;
 
     @Override
     public final Integer call() throws IOException, InterruptedException {
-        requireRange("--first-port", firstPort, 0, 65_530);
+        requireRange("--first-port", firstPort, 0, 65_000);
         requireRange("--timeout", timeoutSeconds, 1, 86_400);
         validate();
         var page = new Markdown();
-        page.title("server " + spec.name());
+        String group = spec.parent().name();
+        page.title(group + " " + spec.name());
         try (var sandbox = Sandbox.create(directory, Duration.ofSeconds(timeoutSeconds))) {
             measure(sandbox, page);
         } catch (IOException e) {
@@ -86,7 +81,7 @@ abstract class Part implements Callable<Integer> {
         Machine.describe(directory).forEach((name, value) -> notes.add(name + ": " + value));
         failures.forEach(page::paragraph);
         page.paragraph("* " + String.join("\n* ", notes));
-        Path report = Files.createDirectories(output).resolve("server-" + spec.name() + ".md");
+        Path report = Files.createDirectories(output).resolve(group + "-" + spec.name() + ".md");
         Files.writeString(report, page.toString());
         progress("\n" + page + "report: " + report);
         return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
@@ -120,20 +115,17 @@ abstract class Part implements Callable<Integer> {
             throws IOException {
         var program = new ArrayList<>(prefix);
         program.add(program(kind));
-        int port = firstPort == 0 ? 0 : firstPort + serversCreated++;
-        return Server.create(sandbox, kind, program, sync, port);
+        return Server.create(sandbox, kind, program, sync, nextPort());
     }
 
-    final RedisBenchmark redisBenchmark(Sandbox sandbox, int clients, int keys)
-            throws InterruptedException {
-        try {
-            List<String> command = List.of(redisBenchmark, "--version");
-            notes.add(sandbox.run(command, sandbox.timeout()).strip());
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    e.getMessage() + "; install it or use --redis-benchmark", e);
-        }
-        return new RedisBenchmark(sandbox, redisBenchmark, clients, keys);
+    /** Returns a loopback port that is free now. */
+    final int nextPort() throws IOException {
+        return Server.freePort(firstPort == 0 ? 0 : firstPort + portsTaken++);
+    }
+
+    /** Adds a line to the report's description of the setup. */
+    final void note(String line) {
+        notes.add(line);
     }
 
     final void progress(String line) {
@@ -164,15 +156,20 @@ abstract class Part implements Callable<Integer> {
         }
     }
 
+    /** Returns the distinct numbers of a comma-separated list. */
+    static List<Integer> numbers(String option, String list) {
+        if (!list.matches("[1-9]\\d{0,3}(,[1-9]\\d{0,3})*")) {
+            throw new IllegalArgumentException(
+                    option + " is " + list + "; must be numbers between 1 and 9,999");
+        }
+        return Stream.of(list.split(",")).map(Integer::valueOf).distinct().toList();
+    }
+
     static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }
 
-    private String program(ServerKind kind) {
-        return switch (kind) {
-            case LOGKV -> logkv;
-            case REDIS -> redisServer;
-            case KVROCKS -> kvrocks;
-        };
+    final String program(ServerKind kind) {
+        return kind == ServerKind.LOGKV ? logkv : peerProgram(kind);
     }
 }

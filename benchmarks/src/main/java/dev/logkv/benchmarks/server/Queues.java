@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
  * one pop. Each queue has a new server, warmed up on another key so that compilation does not hide
  * a slowdown.
  */
-final class Queues extends Part {
+final class Queues extends ServerPart {
 
     private static final int TENTHS = 10;
 

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -18,7 +17,7 @@ import picocli.CommandLine.Option;
  * differ by orders of magnitude, so runs have the same duration rather than the same request count.
  * A run's CPU time includes the background work that follows it.
  */
-final class Rates extends Part {
+final class Rates extends ServerPart {
 
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(2);
 
@@ -211,10 +210,6 @@ final class Rates extends Part {
     }
 
     private List<Integer> pipelineLengths() {
-        if (!pipelines.matches("[1-9]\\d{0,3}(,[1-9]\\d{0,3})*")) {
-            throw new IllegalArgumentException(
-                    "--pipelines is " + pipelines + "; must be numbers between 1 and 9,999");
-        }
-        return Stream.of(pipelines.split(",")).map(Integer::valueOf).distinct().toList();
+        return numbers("--pipelines", pipelines);
     }
 }

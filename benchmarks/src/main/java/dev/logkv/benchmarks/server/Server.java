@@ -47,21 +47,32 @@ final class Server {
         this.port = port;
     }
 
-    /** Reserves a new directory and checks that the port is free; port 0 selects a free one. */
+    /** Reserves a new directory. */
     static Server create(
             Sandbox sandbox, ServerKind kind, List<String> program, boolean sync, int port)
             throws IOException {
-        int free;
+        Path directory = sandbox.newDirectory();
+        var command = new ArrayList<>(program);
+        command.addAll(kind.arguments(directory, port, sync));
+        return new Server(sandbox, kind, command, directory, port);
+    }
+
+    /** Checks that a port is free and returns it; port 0 selects a free one. */
+    static int freePort(int port) throws IOException {
         try (var socket = new ServerSocket(port, 1, ADDRESS)) {
-            free = socket.getLocalPort();
+            return socket.getLocalPort();
         } catch (BindException e) {
             throw new IllegalArgumentException(
                     "cannot use port " + port + ": " + e.getMessage() + "; change --first-port", e);
         }
-        Path directory = sandbox.newDirectory();
-        var command = new ArrayList<>(program);
-        command.addAll(kind.arguments(directory, free, sync));
-        return new Server(sandbox, kind, command, directory, free);
+    }
+
+    static InetSocketAddress address(int port) {
+        return new InetSocketAddress(ADDRESS, port);
+    }
+
+    static String url(int port) {
+        return "http://" + HOST + ":" + port;
     }
 
     ServerKind kind() {
@@ -76,10 +87,27 @@ final class Server {
         return port;
     }
 
-    /** Starts the process and waits until it answers PING. */
-    void start() throws IOException, InterruptedException {
+    /** Adds arguments for every later start. */
+    void addArguments(String... arguments) {
+        command.addAll(List.of(arguments));
+    }
+
+    long pid() {
+        return child().process().pid();
+    }
+
+    /** Starts the process with further arguments. */
+    void launch(String... arguments) throws IOException {
+        child =
+                sandbox.start(
+                        kind.title(),
+                        Stream.concat(command.stream(), Stream.of(arguments)).toList());
+    }
+
+    /** Starts the process with further arguments, and waits until it answers PING. */
+    void start(String... arguments) throws IOException, InterruptedException {
         long began = System.nanoTime();
-        child = sandbox.start(kind.title(), command);
+        launch(arguments);
         while (true) {
             checkAlive();
             try (Connection connection = connect()) {
@@ -118,7 +146,7 @@ final class Server {
     }
 
     Connection connect() throws IOException {
-        return Connection.open(new InetSocketAddress(ADDRESS, port), sandbox.timeout());
+        return Connection.open(address(port), sandbox.timeout());
     }
 
     /** Suspends the server and its children, so that they use no CPU or disk. */
@@ -149,14 +177,40 @@ final class Server {
         return cpuTicks() / TICKS_PER_SECOND;
     }
 
+    static double cpuSeconds(List<Server> servers) throws IOException {
+        double seconds = 0;
+        for (Server server : servers) {
+            seconds += server.cpuSeconds();
+        }
+        return seconds;
+    }
+
     /** Returns the resident memory outside the page cache. */
     long anonymousBytes() throws IOException {
-        for (String line : Files.readAllLines(proc(child().process().pid(), "status"))) {
-            if (line.startsWith("RssAnon:")) {
-                return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
+        return status("RssAnon") * 1024;
+    }
+
+    /** Returns a number from {@code /proc/PID/status}. */
+    long status(String field) throws IOException {
+        for (String line : Files.readAllLines(proc(pid(), "status"))) {
+            if (line.startsWith(field + ":")) {
+                return Long.parseLong(line.replaceAll("[^0-9]", ""));
             }
         }
         throw child().failure("has exited");
+    }
+
+    long openFiles() throws IOException {
+        try (Stream<Path> descriptors = Files.list(proc(pid(), "fd"))) {
+            return descriptors.count();
+        }
+    }
+
+    /** Returns the disk space of a path below the directory, where files may come and go. */
+    long diskBytes(String path) throws IOException, InterruptedException {
+        String script = "du -sk \"$0\" 2>/dev/null || :";
+        List<String> du = List.of("sh", "-c", script, directory.resolve(path).toString());
+        return Long.parseLong("0" + sandbox.run(du, sandbox.timeout()).split("\t")[0]) * 1024;
     }
 
     /** Returns the sum of utime, stime, cutime and cstime in a {@code /proc/PID/stat}. */

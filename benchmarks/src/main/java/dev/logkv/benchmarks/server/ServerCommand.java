@@ -25,9 +25,9 @@ public final class ServerCommand {
         return server;
     }
 
-    private static void add(CommandLine server, String name, Part part, String description) {
+    static void add(CommandLine parent, String name, Part part, String description) {
         var command = new CommandLine(part);
         command.getCommandSpec().usageMessage().description(description).showDefaultValues(true);
-        server.addSubcommand(name, command);
+        parent.addSubcommand(name, command);
     }
 }

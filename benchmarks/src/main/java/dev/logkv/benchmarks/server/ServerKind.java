@@ -8,7 +8,8 @@ import java.util.List;
 enum ServerKind {
     LOGKV("LogKV"),
     REDIS("Redis"),
-    KVROCKS("Kvrocks");
+    KVROCKS("Kvrocks"),
+    ETCD("etcd");
 
     private final String title;
 
@@ -16,9 +17,9 @@ enum ServerKind {
         this.title = title;
     }
 
-    /** Returns the servers of a comma-separated list of names. */
+    /** Returns the Redis-protocol servers of a comma-separated list of names. */
     static List<ServerKind> parse(String names) {
-        return Names.select("server", names, List.of(values()));
+        return Names.select("server", names, List.of(LOGKV, REDIS, KVROCKS));
     }
 
     String title() {
@@ -33,11 +34,17 @@ enum ServerKind {
                     case REDIS ->
                             "--appendonly yes --appendfsync " + (sync ? "always" : "everysec");
                     case KVROCKS -> "--rocksdb.write_options.sync " + (sync ? "yes" : "no");
+                    case ETCD -> "--log-level warn"; // it always syncs
                 };
+        String address =
+                this == ETCD
+                        ? "--listen-client-urls %1$s --advertise-client-urls %1$s"
+                                .formatted(Server.url(port))
+                        : "--bind " + Server.HOST + " --port " + port;
         var arguments = new ArrayList<String>();
-        arguments.addAll(List.of(this == LOGKV ? "serve" : "--dir", directory.toString()));
-        arguments.addAll(
-                List.of(("--bind " + Server.HOST + " --port " + port + " " + options).split(" ")));
+        arguments.add(this == LOGKV ? "serve" : this == ETCD ? "--data-dir" : "--dir");
+        arguments.add(directory.toString());
+        arguments.addAll(List.of((address + " " + options).split(" ")));
         if (this == REDIS) {
             arguments.addAll(List.of("--save", ""));
         }

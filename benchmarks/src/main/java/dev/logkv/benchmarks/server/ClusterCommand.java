@@ -1,0 +1,28 @@
+package dev.logkv.benchmarks.server;
+
+import static dev.logkv.benchmarks.server.ServerCommand.add;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine;
+
+/** The parent of the cluster benchmarks. */
+@Command(name = "cluster", description = "A cluster of local nodes, beside etcd.")
+public final class ClusterCommand {
+
+    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
+    boolean help;
+
+    private ClusterCommand() {}
+
+    /** Returns the command with its parts. */
+    public static CommandLine commandLine() {
+        var cluster = new CommandLine(new ClusterCommand());
+        add(cluster, "rates", new ClusterRates(), "Writes and linearizable reads, beside etcd.");
+        add(cluster, "failover", new Failover(), "The pause of writes when the leader ends.");
+        add(cluster, "growth", new Growth(), "Three nodes grow to five under load.");
+        add(cluster, "catchup", new CatchUp(), "A node with a small heap catches up under load.");
+        add(cluster, "costs", new ShardCosts(), "The costs of a replica and of a peer.");
+        return cluster;
+    }
+}

@@ -1,0 +1,38 @@
+package dev.logkv.benchmarks.server;
+
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** A benchmark of a cluster. Its nodes inherit {@code LOGKV_JAVA_OPTIONS}. */
+abstract class ClusterPart extends Part {
+
+    static final int REPLICAS = 3;
+    static final double MEBIBYTE = 1 << 20;
+
+    private static final String JAVA_OPTIONS = "LOGKV_JAVA_OPTIONS";
+
+    @Option(names = "--etcd", paramLabel = "PROGRAM", description = "etcd, for the rates.")
+    private String etcd = "etcd";
+
+    @Override
+    final String peerProgram(ServerKind kind) {
+        return etcd;
+    }
+
+    /** Starts three nodes, and waits until each shard has three replicas and leaders are spread. */
+    final LocalCluster found(Sandbox sandbox, int shards, String javaOptions)
+            throws IOException, InterruptedException {
+        progress("starting LogKV; shards: " + shards);
+        String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + javaOptions;
+        var cluster = new LocalCluster(this, sandbox, List.of("env", JAVA_OPTIONS + "=" + options));
+        cluster.found(shards);
+        while (cluster.nodes().size() < REPLICAS) {
+            cluster.join();
+        }
+        if (shards > 1) {
+            cluster.rebalance();
+        }
+        return cluster;
+    }
+}

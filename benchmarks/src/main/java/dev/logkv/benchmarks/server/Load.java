@@ -1,0 +1,198 @@
+package dev.logkv.benchmarks.server;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.HdrHistogram.Histogram;
+
+/**
+ * A closed-loop client on one thread: each reply is checked and followed by a new request on its
+ * connection. It goes through the keys in a scattered order. Not thread-safe.
+ */
+final class Load {
+
+    /** The limit for the keys and values that are in flight on one connection. */
+    static final int WINDOW_BYTES = 40_000;
+
+    /** An upper bound of a request's size without its value. */
+    private static final int REQUEST_BYTES = 32;
+
+    private static final int BUFFER_BYTES = 1 << 18;
+
+    /** A prime larger than any key count, so that its multiples reach every key. */
+    private static final long STRIDE = 2_654_435_761L;
+
+    private final byte[][] values;
+    private final int connectionsMax;
+    private final Duration timeout;
+
+    /** A leader's port, and the prefix of the keys that it gets. */
+    record Target(int port, String prefix) {}
+
+    /** The results of a run. The CPU time is the client's. */
+    record Result(long requests, double rate, double p99Millis, double cpuMicros) {}
+
+    private record Pending(int key, long sentNanos) {}
+
+    Load(int keys, int valueBytes, int connectionsMax, Duration timeout) {
+        var dataset = new Dataset(valueBytes);
+        values = new byte[keys][];
+        Arrays.setAll(values, key -> dataset.value(key).getBytes(StandardCharsets.ISO_8859_1));
+        this.connectionsMax = connectionsMax;
+        this.timeout = timeout;
+    }
+
+    /** Returns how many requests may be in flight. */
+    static int inFlightMax(int valueBytes, int connections) {
+        return WINDOW_BYTES / (REQUEST_BYTES + valueBytes) * connections;
+    }
+
+    /** Writes every key once. */
+    void fill(ServerKind kind, Target target, int inFlight) throws IOException {
+        new Run(Workload.SET, values.length, Double.POSITIVE_INFINITY)
+                .execute(kind, List.of(target), inFlight);
+    }
+
+    /** Runs SET or GET for a time. The connections are dealt to the targets. */
+    Result run(
+            ServerKind kind, List<Target> targets, Workload workload, int inFlight, double seconds)
+            throws IOException {
+        return new Run(workload, Long.MAX_VALUE, seconds).execute(kind, targets, inFlight);
+    }
+
+    private final class Run {
+        private final Workload workload;
+        private final long requestsMax;
+        private final double seconds;
+        private final Histogram micros = new Histogram(2);
+        private long beganNanos;
+        private long nowNanos;
+        private long sent;
+
+        Run(Workload workload, long requestsMax, double seconds) {
+            this.workload = workload;
+            this.requestsMax = requestsMax;
+            this.seconds = seconds;
+        }
+
+        Result execute(ServerKind kind, List<Target> targets, int inFlight) throws IOException {
+            var clients = new ArrayList<Client>();
+            try (Selector selector = Selector.open()) {
+                while (clients.size() < Math.min(inFlight, connectionsMax)) {
+                    clients.add(new Client(kind, targets.get(clients.size() % targets.size())));
+                    clients.getLast().connect(selector);
+                }
+                ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+                long cpuNanos = threads.getCurrentThreadCpuTime();
+                beganNanos = System.nanoTime();
+                nowNanos = beganNanos;
+                for (int i = 0; i < inFlight; i++) {
+                    clients.get(i % clients.size()).request();
+                }
+                for (Client client : clients) {
+                    client.flush();
+                }
+                while (micros.getTotalCount() < sent) {
+                    if (selector.select(timeout.toMillis()) == 0) {
+                        throw new IOException("no reply in " + timeout.toSeconds() + " s");
+                    }
+                    for (SelectionKey key : selector.selectedKeys()) {
+                        ((Client) key.attachment()).receive();
+                    }
+                    selector.selectedKeys().clear();
+                }
+                return new Result(
+                        sent,
+                        sent / Part.secondsSince(beganNanos),
+                        micros.getValueAtPercentile(99) / 1e3,
+                        (threads.getCurrentThreadCpuTime() - cpuNanos) / 1e3 / sent);
+            } finally {
+                for (Client client : clients) {
+                    client.channel.close();
+                }
+            }
+        }
+
+        private final class Client {
+            private final SocketChannel channel;
+            private final ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES);
+            private final ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
+            private final Map<Integer, Pending> pending = new HashMap<>();
+            private final Protocol protocol;
+            private final Target target;
+            private int requests;
+
+            Client(ServerKind kind, Target target) throws IOException {
+                this.target = target;
+                protocol = kind == ServerKind.ETCD ? new EtcdProtocol(out) : new RespProtocol(out);
+                channel = SocketChannel.open();
+            }
+
+            void connect(Selector selector) throws IOException {
+                channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+                channel.connect(Server.address(target.port()));
+                channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
+            }
+
+            void request() {
+                if (sent == requestsMax || (sent > 0 && nowNanos - beganNanos > seconds * 1e9)) {
+                    return;
+                }
+                int index = (int) (sent++ % values.length * STRIDE % values.length);
+                byte[] key =
+                        (target.prefix() + RedisBenchmark.key(index))
+                                .getBytes(StandardCharsets.US_ASCII);
+                pending.put(requests, new Pending(index, nowNanos));
+                if (workload == Workload.SET) {
+                    protocol.write(requests++, key, values[index]);
+                } else {
+                    protocol.read(requests++, key);
+                }
+            }
+
+            void receive() throws IOException {
+                if (channel.read(in) < 0) {
+                    throw new EOFException("the server closed the connection");
+                }
+                nowNanos = System.nanoTime();
+                protocol.receive(in.flip(), this::replied);
+                in.compact();
+                flush();
+            }
+
+            /** The socket's buffer is larger than the window, so this does not spin. */
+            void flush() throws IOException {
+                for (out.flip(); out.hasRemaining(); ) {
+                    channel.write(out);
+                }
+                out.clear();
+            }
+
+            private void replied(int number, ByteBuffer reply) throws IOException {
+                Pending request = Objects.requireNonNull(pending.remove(number));
+                byte[] value = values[request.key()];
+                if (workload == Workload.GET
+                        && !reply.position(Math.max(0, reply.limit() - value.length))
+                                .equals(ByteBuffer.wrap(value))) {
+                    throw new IOException("wrong value for key " + request.key());
+                }
+                micros.recordValue((nowNanos - request.sentNanos()) / 1_000);
+                request();
+            }
+        }
+    }
+}

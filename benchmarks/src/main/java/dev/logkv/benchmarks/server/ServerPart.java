@@ -1,0 +1,35 @@
+package dev.logkv.benchmarks.server;
+
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** A benchmark of a single server, and the programs that it needs. */
+abstract class ServerPart extends Part {
+
+    @Option(names = "--redis-server", paramLabel = "PROGRAM", description = "Redis.")
+    private String redisServer = "redis-server";
+
+    @Option(names = "--kvrocks", paramLabel = "PROGRAM", description = "Kvrocks.")
+    private String kvrocks = "kvrocks";
+
+    @Option(names = "--redis-benchmark", paramLabel = "PROGRAM", description = "The load tool.")
+    private String redisBenchmark = "redis-benchmark";
+
+    @Override
+    final String peerProgram(ServerKind kind) {
+        return kind == ServerKind.REDIS ? redisServer : kvrocks;
+    }
+
+    final RedisBenchmark redisBenchmark(Sandbox sandbox, int clients, int keys)
+            throws InterruptedException {
+        try {
+            List<String> command = List.of(redisBenchmark, "--version");
+            note(sandbox.run(command, sandbox.timeout()).strip());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    e.getMessage() + "; install it or use --redis-benchmark", e);
+        }
+        return new RedisBenchmark(sandbox, redisBenchmark, clients, keys);
+    }
+}
