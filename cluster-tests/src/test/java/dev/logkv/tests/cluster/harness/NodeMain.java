@@ -66,6 +66,7 @@ public final class NodeMain {
             case "httpPort" -> options.httpPort(Integer.parseInt(value));
             case "init" -> options.clusterInit(Integer.parseInt(value));
             case "join" -> options.join(parts[0], Integer.parseInt(parts[1]));
+            case "recover" -> options.clusterRecover(value);
             case "password" -> options.password(value);
             case "memoryBytes" -> options.memoryBytes(Long.parseLong(value));
             case "clusterTls" ->
