@@ -4,6 +4,7 @@ import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.GoldenArchive;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Write;
 import java.io.IOException;
@@ -11,54 +12,39 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the recovery of a cluster that has lost its majority. */
 class RecoveryTest {
-    private static final int SHARDS = 2;
-
-    @TempDir static Path shared;
-
-    /** A stopped node, whose last writes and setting are only in its Raft logs. */
-    private static Path original;
-
-    private static Identity lost;
-
     @TempDir Path root;
 
-    @BeforeAll
-    static void createNode() throws IOException {
-        original = shared.resolve("0");
-        try (var cluster = new TestCluster(shared, SHARDS)) {
-            TestNode node = cluster.nodes.getFirst();
-            for (int shard = 0; shard < SHARDS; shard++) {
-                cluster.put(shard, "key", "stale");
-                node.replica(shard).store().checkpoint(node.shardPath(shard, "earlier"));
-                cluster.put(shard, "key", "of " + shard);
-            }
-            Placement unconfigured = node.cluster().placement();
-            node.cluster().configure("notify-keyspace-events", "KEA").join();
-            lost = node.cluster().identity();
-            node.close();
-            for (int shard = 0; shard < SHARDS; shard++) {
-                DurableFiles.deleteTree(node.shardPath(shard, "store"));
-                Files.move(node.shardPath(shard, "earlier"), node.shardPath(shard, "store"));
-            }
-            try (var directory = new NodeDirectory(original)) {
-                directory.save(unconfigured);
-            }
-        }
+    /**
+     * A stopped node, at a new address, whose last writes and setting are only in its Raft logs.
+     */
+    private TestNode node;
+
+    private Identity lost;
+
+    @BeforeEach
+    void unpackNode() throws IOException {
+        node = new TestNode(root.resolve("survivor"));
+        GoldenArchive.unpack(FormatTest.GOLDEN_NODE, node.directory);
+        lost = NodeDirectory.identity(node.directory);
+    }
+
+    @AfterEach
+    void closeNode() {
+        node.close();
     }
 
     @Test
     void recover_crashAtEveryStep_neverRestartsInTheOldClusterAndResumes() throws IOException {
-        TestNode node = copy();
         // The four steps of the replay, and then, as that is skipped, the three of the founding.
         for (int step : List.of(0, 1, 2, 3, 0, 1, 2)) {
-            assertThatThrownBy(() -> recoverUntil(node, step)).hasMessage("crash");
+            assertThatThrownBy(() -> recoverUntil(step)).hasMessage("crash");
             if (lost.equals(NodeDirectory.identity(node.directory))) {
                 try (var directory = new NodeDirectory(node.directory)) {
                     assertThatThrownBy(() -> Recovery.checkFinished(directory, lost))
@@ -67,37 +53,36 @@ class RecoveryTest {
             }
         }
 
-        try (TestNode recovered = node.restart()) {
-            assertRecovered(recovered, "of 0", "of 1");
-            assertThat(recovered.cluster().topology().settings())
-                    .containsEntry("notify-keyspace-events", "KEA");
-        }
-        assertThatThrownBy(() -> recover(node)).hasMessageContaining("without --cluster-recover");
+        node.restart();
+        assertRecovered("of 0", "of 1");
+        assertThat(node.cluster().topology().settings())
+                .containsEntry("notify-keyspace-events", "KEA");
+        node.close();
+        assertThatThrownBy(this::recover).hasMessageContaining("without --cluster-recover");
     }
 
     @Test
     void recover_missingShard_namesItAndContinuesWithACopyOrWithout() throws IOException {
-        try (TestNode node = copy()) {
-            Path shard = node.directory.resolve("shards/1");
-            DurableFiles.deleteTree(shard);
-            assertThatThrownBy(() -> recover(node))
-                    .hasMessageContaining("shard 1: the store is missing")
-                    .hasMessageNotContaining("shard 0");
-            copy(original.resolve("shards/0"), shard);
-            assertThatThrownBy(() -> recover(node))
-                    .hasMessageContaining("shard 1: the store does not belong");
-            assertThat(node.directory.resolve("node/recovery")).doesNotExist();
+        Path shard = node.directory.resolve("shards/1");
+        DurableFiles.deleteTree(shard);
+        assertThatThrownBy(this::recover)
+                .hasMessageContaining("shard 1: the store is missing")
+                .hasMessageNotContaining("shard 0");
+        GoldenArchive.unpack(FormatTest.GOLDEN_NODE, root.resolve("other"));
+        Files.move(root.resolve("other/shards/0"), shard);
+        assertThatThrownBy(this::recover)
+                .hasMessageContaining("shard 1: the store does not belong");
+        assertThat(node.directory.resolve("node/recovery")).doesNotExist();
 
-            DurableFiles.deleteTree(shard);
-            Files.createFile(Files.createDirectory(shard).resolve("abandoned"));
+        DurableFiles.deleteTree(shard);
+        Files.createFile(Files.createDirectory(shard).resolve("abandoned"));
 
-            assertRecovered(recover(node), "of 0", null);
-        }
+        recover();
+        assertRecovered("of 0", null);
     }
 
     @Test
     void found_shardsWithRaftLogs_isRefusedAsItWouldLoseTheirWrites() throws IOException {
-        TestNode node = copy();
         DurableFiles.deleteTree(node.directory.resolve("node"));
 
         assertThatThrownBy(() -> StoreAdoption.forFounding(node.directory, 0, _ -> {}))
@@ -135,7 +120,7 @@ class RecoveryTest {
     }
 
     /** Runs a recovery that crashes at a step, also between the shards that it founds. */
-    private static void recoverUntil(TestNode node, int step) throws IOException {
+    private void recoverUntil(int step) throws IOException {
         var steps = new AtomicInteger();
         Runnable crashPoint =
                 () -> {
@@ -162,11 +147,11 @@ class RecoveryTest {
         }
     }
 
-    private static TestNode recover(TestNode node) {
-        return node.start(new NodeSettings.Recover(lost.cluster().toString()));
+    private void recover() {
+        node.start(new NodeSettings.Recover(lost.cluster().toString()));
     }
 
-    private static void assertRecovered(TestNode node, String... values) {
+    private void assertRecovered(String... values) {
         assertThat(node.cluster().identity().cluster()).isNotEqualTo(lost.cluster());
         assertThat(node.id()).isNotEqualTo(lost.id());
         for (int i = 0; i < values.length; i++) {
@@ -178,20 +163,6 @@ class RecoveryTest {
             assertThat(node.get(shard, "new")).isEqualTo(bytes("v"));
             assertThat(node.get(shard, "key"))
                     .isEqualTo(values[i] == null ? null : bytes(values[i]));
-        }
-    }
-
-    /** Returns a copy of the stopped node, at another address. */
-    private TestNode copy() throws IOException {
-        copy(original, root.resolve("copy"));
-        return new TestNode(root.resolve("copy"));
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> tree = Files.walk(from)) {
-            for (Path path : tree.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path)));
-            }
         }
     }
 }
