@@ -55,11 +55,14 @@ class ListWritesTest {
     @Test
     void pushAndTrim_ofACappedList_mostlyWriteOnlyTheMetadata() {
         fill("LPUSH", SIZE);
-        var changes = new ArrayList<Change>();
-        for (int i = 0; i < 300; i++) {
-            changes.addAll(writes("LPUSH l new", ":100001"));
-            changes.addAll(writes("LTRIM l 0 99999", "+OK"));
-        }
+        List<Change> changes =
+                writes(
+                        () -> {
+                            for (int i = 0; i < 300; i++) {
+                                server.expect("LPUSH l new", ":100001");
+                                server.expect("LTRIM l 0 99999", "+OK");
+                            }
+                        });
         assertThat(changes).hasSizeBetween(600, 640);
         assertThat(bytes(changes) / 600).isLessThan(700);
     }
@@ -110,8 +113,12 @@ class ListWritesTest {
     }
 
     private List<Change> writes(String command, String reply) {
+        return writes(() -> server.expect(command, reply));
+    }
+
+    private List<Change> writes(Runnable commands) {
         try (ChangeFeed feed = server.store().changes(FeedStart.now())) {
-            server.expect(command, reply);
+            commands.run();
             server.store().sync();
             var changes = new ArrayList<Change>();
             for (ChangeBatch batch = feed.next(); batch != null; batch = feed.next()) {

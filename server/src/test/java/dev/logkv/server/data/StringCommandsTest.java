@@ -52,8 +52,13 @@ class StringCommandsTest {
         server.expect("SETBIT users 7 1", ":0");
 
         server.expect("STRLEN users", ":536870912");
-        server.expect("BITCOUNT users", ":2");
-        server.expect("BITCOUNT users 8 -2 BIT", ":0");
+        int counted = Effort.of(100_000, StringValue.BYTES_MAX - 1); // bytes at either end
+        server.expect("BITCOUNT users 0 " + (counted - 1), ":1");
+        server.expect("BITCOUNT users -" + counted + " -1", ":1");
+        server.expect("BITCOUNT users -" + 8L * counted + " -2 BIT", ":0");
+        server.expect("SETBIT few 100000 1", ":0");
+        server.expect("BITCOUNT few", ":1");
+        server.expect("DEL few", ":1");
         server.expect("GETBIT users 4294967295", ":1");
         server.expect(
                 "APPEND users x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)");
