@@ -30,6 +30,8 @@ import junit.framework.TestCase;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs Guava's contract tests for {@code ConcurrentNavigableMap} on a bucket's map view, including
  * its submaps, descending map and collection views.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MapContractTest {
 
     /** Runs one in this many tests; 1 runs all. A prime, so that every kind of test is sampled. */
@@ -45,14 +48,25 @@ class MapContractTest {
     /** How many failed tests are shown. */
     private static final int FAILURES_MAX = 5;
 
+    /** Shared, because building the suite takes longer than running a sample of it. */
+    private final ClearedBuckets buckets = new ClearedBuckets();
+
+    private final List<TestCase> all = new ArrayList<>();
+
+    @BeforeAll
+    void buildSuite() {
+        try (LogKV db = LogKV.inMemory()) { // Guava creates maps while it builds the suite
+            buckets.use(db, false);
+            addTests(suite(buckets), all);
+        }
+    }
+
     @ParameterizedTest(name = "in a transaction: {0}")
     @ValueSource(booleans = {false, true})
     void map_ofABucket_keepsTheContractOfJavasMaps(boolean isInTransaction) {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock()).db();
-            ClearedBuckets buckets = new ClearedBuckets(db, isInTransaction);
-            List<TestCase> all = new ArrayList<>();
-            addTests(suite(buckets), all);
+            buckets.use(db, isInTransaction);
             TestResult result = new TestResult();
             for (int i = 0; i < all.size(); i += STRIDE) {
                 buckets.reuse();
@@ -104,12 +118,12 @@ class MapContractTest {
     /** Backs each map of a test with its own bucket, and reuses the buckets for the next test. */
     private static final class ClearedBuckets extends TestStringSortedMapGenerator {
 
-        private final LogKV db;
-        private final boolean isInTransaction;
         private final List<Transaction> open = new ArrayList<>();
+        private LogKV db;
+        private boolean isInTransaction;
         private int used;
 
-        ClearedBuckets(LogKV db, boolean isInTransaction) {
+        void use(LogKV db, boolean isInTransaction) {
             this.isInTransaction = isInTransaction;
             this.db = db;
         }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 public class TreeDamageTest {
 
     /** The step between the byte offsets and file lengths that are tried. */
-    private static final int STRIDE = Effort.of(7, 1);
+    private static final int STRIDE = Effort.of(13, 1);
 
     private static final int FOOTER_BYTES = 256;
     private static final int TABLE_HEADER_BYTES = 64;

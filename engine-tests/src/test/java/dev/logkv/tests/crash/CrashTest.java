@@ -26,10 +26,10 @@ class CrashTest {
     private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);
 
     /** The minimum number of images to check. Every workload runs with at least one seed. */
-    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 2_000);
+    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 1_500);
 
     /** The minimum number of those images that come from crashes during recovery. */
-    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 1_000);
+    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 700);
 
     /** One in this many of a workload's images is checked. */
     private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 23);

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class FailingPages {
 
     private static final int KEYS = 6_000;
-    private static final int WARM_UP_READS = 30_000;
+    private static final int WARM_UP_READS = Effort.of(6_000, 30_000);
     private static final int READS = Effort.of(600, 1_500);
     private static final int SCANNED = 40;
     private static final int PAGE_BYTES = 4 << 10;

@@ -10,6 +10,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Resources;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreAccess;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoreSlowDeviceTest {
 
-    private static final long BUDGET_BYTES = 4 << 20;
+    private static final long BUDGET_BYTES = Effort.of(2, 4) << 20;
     private static final int ENDLESS = 1_000_000;
 
     @TempDir private Path directory;

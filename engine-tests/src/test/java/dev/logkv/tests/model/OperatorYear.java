@@ -33,6 +33,8 @@ import java.util.stream.Stream;
  */
 public final class OperatorYear {
 
+    static final int DAYS = 365;
+
     private static final long HOUR = 3_600_000;
     private static final long DAY = 24 * HOUR;
     private static final int KEYS = 60;
@@ -85,6 +87,11 @@ public final class OperatorYear {
 
     /** Runs one year, and returns how often each outcome occurred. */
     public static Map<String, Integer> run(long seed) {
+        return run(seed, DAYS);
+    }
+
+    /** Runs the first days of a year. */
+    static Map<String, Integer> run(long seed, int dayCount) {
         List<Incident> weighted =
                 Stream.of(Incident.values())
                         .flatMap(i -> Collections.nCopies(i.weight, i).stream())
@@ -92,7 +99,7 @@ public final class OperatorYear {
         List<Incident> days = new ArrayList<>();
         OperatorYear year = new OperatorYear(seed);
         try {
-            while (days.size() < 365) {
+            while (days.size() < dayCount) {
                 days.add(days.isEmpty() ? Incident.BACKUP : year.site.anyOf(weighted));
                 year.day(days.size(), days.getLast());
             }

@@ -2,6 +2,7 @@ package dev.logkv.tests.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,13 +13,15 @@ class OperatorYearTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.year.seed", 1);
     private static final int SEEDS = Integer.getInteger("logkv.year.seeds", 1);
+    private static final int DAYS =
+            Integer.getInteger("logkv.year.days", Effort.of(120, OperatorYear.DAYS));
 
     @Test
     void year_anyMixOfIncidents_givesTheModelsAnswerOrADocumentedError() {
         Map<String, Integer> outcomes = new TreeMap<>();
         try (QuietLog _ = new QuietLog()) {
             for (int i = 0; i < SEEDS; i++) {
-                OperatorYear.run(FIRST_SEED + i)
+                OperatorYear.run(FIRST_SEED + i, DAYS)
                         .forEach((outcome, count) -> outcomes.merge(outcome, count, Integer::sum));
             }
         }

@@ -70,7 +70,7 @@ class StoreModelTest {
     void deleteHeavyOperations_equalTheModel() throws Exception {
         runStreams(
                 DELETE_HEAVY_STREAMS,
-                DeleteHeavyOperations.STREAM,
+                Effort.of(240, DeleteHeavyOperations.STREAM),
                 (seed, numbers) ->
                         run(
                                 new DeleteHeavyOperations(seed, true),

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,7 +99,7 @@ class OtherSystemsTest {
                     ReflectionSupport.streamAllClassesInPackage(
                                     "dev.logkv.tests",
                                     Runner::usesDisk,
-                                    name -> name.endsWith("Test"))
+                                    name -> mayBeSelected(name, selection))
                             .map(DiscoverySelectors::selectClass)
                             .toList();
             var listener = new SummaryGeneratingListener();
@@ -116,6 +117,13 @@ class OtherSystemsTest {
                     summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0
                             ? 0
                             : 1);
+        }
+
+        /** Decides by the name alone, because loading every test class is slow. */
+        private static boolean mayBeSelected(String className, Pattern selection) {
+            Matcher prefix =
+                    selection.matcher(className.substring(className.lastIndexOf('.') + 1) + "#");
+            return className.endsWith("Test") && (prefix.matches() || prefix.hitEnd());
         }
 
         private static boolean usesDisk(Class<?> test) {

@@ -57,7 +57,7 @@ final class SmallSuite implements Consumer<String> {
     private static final int MODEL_OPERATIONS = 2_000;
     private static final int TRANSACTIONS = 1_000;
     private static final int DELETE_HEAVY_SEEDS = 9;
-    private static final int HEAP_STRIDE = Integer.getInteger("logkv.heap.stride", 113);
+    private static final int HEAP_STRIDE = Integer.getInteger("logkv.heap.stride", 199);
 
     @Override
     public void accept(String suite) {

@@ -37,8 +37,8 @@ class SmallDeviceModelTest {
 
     private static final long DEVICE_BYTES_MIN = 4 << 20;
 
-    /** The maximum number of writes per key, on average; enough to fill all levels. */
-    private static final int ROUNDS_MAX = 25;
+    /** The maximum number of writes per key, on average. The full count fills all levels. */
+    private static final int ROUNDS_MAX = Effort.of(8, 25);
 
     private static final int[] VALUE_BYTES = {20, 100, 500, 2_000, 6_000};
 
