@@ -103,6 +103,10 @@
         <locales.groups>text</locales.groups>
         <!-- Modules with such tests set this to false, which a test enforces. -->
         <locales.skip>true</locales.skip>
+        <!-- The JUnit tags of the tests that run only in other locales. -->
+        <locales.only/>
+        <!-- The JUnit tags that the run in the default locale omits. A module can override it. -->
+        <excluded.groups>${locales.only}</excluded.groups>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
         <!-- Short tests end before the optimizing compiler pays off. Empty for both compilers. -->
@@ -380,9 +384,8 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <version>3.14.1</version>
                 <configuration>
-                    <!-- Error Prone uses compiler internals, so javac runs in a forked JVM that
-                         exports and opens the packages below. -->
-                    <fork>true</fork>
+                    <!-- javac runs in Maven's JVM, where it warms up only once. .mvn/jvm.config
+                         exports the compiler internals that Error Prone uses. -->
                     <proc>none</proc>
                     <showWarnings>true</showWarnings>
                     <compilerArgs>
@@ -392,21 +395,6 @@
                         <arg>-Werror</arg>
                         <arg>-XDcompilePolicy=simple</arg>
                         <arg>--should-stop=ifError=FLOW</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                        <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                        <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                        <!-- Error Prone's libraries need this; without it the JVM warns on every compile. -->
-                        <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                        <!-- javac is short-lived, so favor startup time over peak performance. -->
-                        <arg>-J-XX:+UseSerialGC</arg>
-                        <arg>-J-XX:TieredStopAtLevel=1</arg>
                     </compilerArgs>
                     <!-- javac requires each as a single argument on one line. Tests get only the
                          error-level checks, because the others would double their compile time. -->
@@ -501,6 +489,12 @@
                 </configuration>
                 <executions>
                     <execution>
+                        <id>default-test</id>
+                        <configuration>
+                            <excludedGroups>${excluded.groups}</excludedGroups>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <!-- All locale hazards in one JVM: Turkish case mapping, Arabic digits and decimal
                              separator, a half-hour UTC offset, and a process that decodes only ASCII. -->
                         <id>test-locales</id>
@@ -534,12 +528,27 @@
             </activation>
             <properties>
                 <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+                <!-- A whole build runs these once, in the locales that are harder to pass in. -->
+                <locales.only>text</locales.only>
+            </properties>
+        </profile>
+        <!-- With -Dlocales.skip, every test runs in the default locale. -->
+        <profile>
+            <id>default-locale</id>
+            <activation>
+                <property>
+                    <name>locales.skip</name>
+                </property>
+            </activation>
+            <properties>
+                <locales.only/>
             </properties>
         </profile>
         <!-- The large counts of every suite, see docs/testing.md. Modules add their own. -->
         <profile>
             <id>crash</id>
             <properties>
+                <locales.only/>
                 <test.jit/>
             </properties>
             <build>
