@@ -45,7 +45,7 @@ final class Administration {
                                 member,
                                 PeerNetwork.Method.JOIN,
                                 joinRequest(id, address, Encoder.VERSION, false))
-                        .getBytes());
+                        .getArray());
     }
 
     void remove(String id) {
@@ -100,7 +100,7 @@ final class Administration {
         } else {
             ask(PeerNetwork.Method.JOIN, joinRequest(id, address, formatMax, true));
         }
-        reply.putBytes(node.placement().encode());
+        reply.putArray(node.placement().encode());
     }
 
     private interface Change {
@@ -114,7 +114,7 @@ final class Administration {
                 (request, reply) -> {
                     var result = new Encoder();
                     change(planner -> change.plan(request, planner, result));
-                    reply.putBytes(node.placement().encode()).putBytes(result.toBytes());
+                    reply.putArray(node.placement().encode()).putArray(result.toBytes());
                 });
     }
 
@@ -133,8 +133,8 @@ final class Administration {
                             return node.network()
                                     .call(member.address().forNodes(), method, request);
                         });
-        node.adopt(Placement.decode(reply.getBytes()));
-        return method == PeerNetwork.Method.JOIN ? reply : new Decoder(reply.getBytes(), "a reply");
+        node.adopt(Placement.decode(reply.getArray()));
+        return method == PeerNetwork.Method.JOIN ? reply : new Decoder(reply.getArray(), "a reply");
     }
 
     /** Commits a change. Without one, a barrier proves that the placement was the current one. */

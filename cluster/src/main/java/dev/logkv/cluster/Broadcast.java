@@ -32,8 +32,8 @@ final class Broadcast {
                         request.getAll(
                                         () ->
                                                 new Cluster.Publication(
-                                                        request.getBytes(),
-                                                        request.getBytes(),
+                                                        request.getArray(),
+                                                        request.getArray(),
                                                         request.getBoolean()))
                                 .forEach(node.observer()::received));
     }
@@ -94,8 +94,8 @@ final class Broadcast {
                 request.putAll(
                         batch,
                         each ->
-                                request.putBytes(each.channel())
-                                        .putBytes(each.payload())
+                                request.putArray(each.channel())
+                                        .putArray(each.payload())
                                         .putBoolean(each.isSharded()));
                 var _ =
                         node.network()

@@ -60,7 +60,7 @@ final class Decoder {
         return new UUID(getLong(), getLong());
     }
 
-    byte @Nullable [] getOptionalBytes() {
+    byte @Nullable [] getOptionalArray() {
         int length = getInt();
         if (length > buffer.remaining()) {
             throw new BufferUnderflowException();
@@ -73,12 +73,12 @@ final class Decoder {
         return bytes;
     }
 
-    byte[] getBytes() {
-        return Objects.requireNonNull(getOptionalBytes());
+    byte[] getArray() {
+        return Objects.requireNonNull(getOptionalArray());
     }
 
     String getString() {
-        return new String(getBytes(), StandardCharsets.UTF_8);
+        return new String(getArray(), StandardCharsets.UTF_8);
     }
 
     NodeAddress getAddress() {

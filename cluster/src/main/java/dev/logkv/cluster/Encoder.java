@@ -44,7 +44,7 @@ final class Encoder {
     }
 
     /** Writes a length, which is -1 for null, and the bytes. */
-    Encoder putBytes(byte @Nullable [] value) {
+    Encoder putArray(byte @Nullable [] value) {
         if (value == null) {
             return putInt(-1);
         }
@@ -53,7 +53,7 @@ final class Encoder {
     }
 
     Encoder putString(String value) {
-        return putBytes(value.getBytes(StandardCharsets.UTF_8));
+        return putArray(value.getBytes(StandardCharsets.UTF_8));
     }
 
     Encoder putAddress(NodeAddress address) {

@@ -44,7 +44,7 @@ sealed interface Entry {
                             .putAll(changes, each -> put(out, each));
             case Rewind(Basis basis, long millis) ->
                     put(out.putByte(REWIND), basis).putLong(millis);
-            case Place(Placement placement) -> out.putByte(PLACE).putBytes(placement.encode());
+            case Place(Placement placement) -> out.putByte(PLACE).putArray(placement.encode());
             case Barrier _ -> out.putByte(BARRIER);
         }
         return out.toBytes();
@@ -57,7 +57,7 @@ sealed interface Entry {
         return switch (kind) {
             case ROUND -> new Round(basis(in), in.getLong(), in.getAll(() -> changes(in)));
             case REWIND -> new Rewind(basis(in), in.getLong());
-            case PLACE -> new Place(Placement.decode(in.getBytes()));
+            case PLACE -> new Place(Placement.decode(in.getArray()));
             case BARRIER -> new Barrier();
             default ->
                     throw new IllegalStateException(
@@ -77,20 +77,20 @@ sealed interface Entry {
         out.putString(changes.bucket())
                 .putAll(
                         changes.deletedRanges(),
-                        range -> out.putBytes(range.from()).putBytes(range.to()))
+                        range -> out.putArray(range.from()).putArray(range.to()))
                 .putAll(changes.writes(), write -> put(out, write));
     }
 
     private static Effects.Changes changes(Decoder in) {
         return new Effects.Changes(
                 in.getString(),
-                in.getAll(() -> Range.of(in.getOptionalBytes(), in.getOptionalBytes())),
+                in.getAll(() -> Range.of(in.getOptionalArray(), in.getOptionalArray())),
                 in.getAll(() -> write(in)));
     }
 
     private static void put(Encoder out, Write write) {
         boolean expires = write.deadline() != Write.NO_DEADLINE;
-        out.putBytes(write.key()).putBytes(write.value()).putBoolean(expires);
+        out.putArray(write.key()).putArray(write.value()).putBoolean(expires);
         if (expires) {
             out.putLong(write.deadline());
         }
@@ -98,8 +98,8 @@ sealed interface Entry {
 
     private static Write write(Decoder in) {
         return new Write(
-                in.getBytes(),
-                in.getOptionalBytes(),
+                in.getArray(),
+                in.getOptionalArray(),
                 in.getBoolean() ? in.getLong() : Write.NO_DEADLINE,
                 0);
     }

@@ -53,7 +53,7 @@ final class Gossip {
         }
         own.get()
                 .writeTo(reply)
-                .putBytes(
+                .putArray(
                         placement.version() > theirs.placementVersion()
                                 ? placement.encode()
                                 : null);
@@ -65,7 +65,7 @@ final class Gossip {
             node.clocks().add(theirs.id(), theirs.clockMillis());
         }
         node.reports().add(theirs);
-        byte[] newer = reply.getOptionalBytes();
+        byte[] newer = reply.getOptionalArray();
         if (newer != null) {
             node.adopt(Placement.decode(newer));
         }

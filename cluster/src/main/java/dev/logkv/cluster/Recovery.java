@@ -33,12 +33,12 @@ final class Recovery {
      */
     record Progress(Placement placement, boolean isReplayed) {
         byte[] encode() {
-            return new Encoder().putBytes(placement.encode()).putBoolean(isReplayed).toBytes();
+            return new Encoder().putArray(placement.encode()).putBoolean(isReplayed).toBytes();
         }
 
         static Progress decode(byte[] bytes) {
             var in = new Decoder(bytes, "the progress of a recovery");
-            return new Progress(Placement.decode(in.getBytes()), in.getBoolean());
+            return new Progress(Placement.decode(in.getArray()), in.getBoolean());
         }
     }
 

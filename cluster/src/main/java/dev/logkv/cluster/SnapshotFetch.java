@@ -111,7 +111,7 @@ final class SnapshotFetch {
                                                 .putUuid(session)
                                                 .putInt(number)
                                                 .putLong(offset))
-                                .getBytes();
+                                .getArray();
                 out.write(chunk);
                 receivedBytes.addAndGet(chunk.length);
             }

@@ -92,7 +92,7 @@ final class SnapshotSource {
             byte[] chunk =
                     new byte[(int) Math.min(CHUNK_BYTES, file.length() - file.getFilePointer())];
             file.readFully(chunk);
-            reply.putBytes(chunk);
+            reply.putArray(chunk);
         }
     }
 

@@ -25,8 +25,8 @@ final class StoreDigest {
                                 digest.update(
                                         new Encoder()
                                                 .putString(name)
-                                                .putBytes(cursor.key())
-                                                .putBytes(cursor.value())
+                                                .putArray(cursor.key())
+                                                .putArray(cursor.value())
                                                 .putLong(deadline(cursor))
                                                 .toBytes());
                             }

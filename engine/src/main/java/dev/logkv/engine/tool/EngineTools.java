@@ -11,7 +11,6 @@ import dev.logkv.engine.version.NodeMarker;
 import dev.logkv.engine.version.OtherDatabase;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,7 @@ public final class EngineTools {
 
     /** Returns whether a directory is a cluster node's. */
     public static boolean isNodeDirectory(Path directory) {
-        return Files.exists(directory.resolve(ManifestFiles.name(NodeMarker.NUMBER)));
+        return directory.resolve(ManifestFiles.name(NodeMarker.NUMBER)).toFile().exists();
     }
 
     /**
