@@ -170,10 +170,27 @@ final class PeerNetwork implements Closeable {
             }
             default -> {
                 channel.resetConnectBackoff();
-                yield new RetryException(
-                        "cannot reach " + address + ": " + Problems.rootMessage(failure));
+                yield new RetryException("cannot reach " + address + ": " + explain(failure));
             }
         };
+    }
+
+    /** Adds the likely cause to the messages of the JDK and gRPC for mismatched TLS settings. */
+    private static String explain(Throwable failure) {
+        String message = Problems.rootMessage(failure);
+        if (message.contains("certification path")) {
+            return "its certificate is not from this node's cluster CA";
+        }
+        if (message.contains("Received fatal alert")) {
+            return "it refuses this node's certificate, which must be from its cluster CA: "
+                    + message;
+        }
+        if (message.contains("not an SSL/TLS record")) {
+            return "it does not use cluster TLS, but this node does";
+        }
+        return message.contains("Network closed")
+                ? "it closed the connection; it has stopped, or its cluster TLS settings differ"
+                : message;
     }
 
     private ManagedChannel connect(String address) {

@@ -59,6 +59,9 @@ final class NodeStartup {
                     "a node on %s requires cluster TLS (a certificate, a key and a CA), because other machines can reach its Raft port"
                             .formatted(bind.getHostAddress()));
         }
+        if (given.credentials() != null) {
+            NodeCertificate.check(given.credentials().chain().getFirst(), address.host());
+        }
         InetSocketAddress http = options.httpAddress();
         if (address.raftPort() == address.port()
                 || (http != null && http.getPort() == address.raftPort())) {

@@ -104,6 +104,27 @@ class NodeStartupTest {
     }
 
     @Test
+    void clusterCertificate_forAnotherHost_isRefused() throws Exception {
+        Path identity = TestIdentity.server().write(temp);
+        ServerOptions.Builder options =
+                ServerOptions.builder().clusterTls(identity, identity, identity);
+
+        recorded = new NodeAddress("127.0.0.2", 7001, 9);
+        refuses(options, "does not name the node's host 127.0.0.2");
+        recorded = new NodeAddress("127.0.0.1", 7001, 9);
+        open(options);
+        assertThat(opened.credentials().authorities()).isEqualTo(opened.credentials().chain());
+    }
+
+    @Test
+    void dnsName_matchesWithoutCase_andAWildcardOneLabel() {
+        assertThat(NodeCertificate.matches("DB1.example", "db1.Example.")).isTrue();
+        assertThat(NodeCertificate.matches("*.example", "db1.example")).isTrue();
+        assertThat(NodeCertificate.matches("*.example", "a.db1.example")).isFalse();
+        assertThat(NodeCertificate.matches("db1.example", "db1-example")).isFalse();
+    }
+
+    @Test
     void nodesOptions_onAnEmptyDirectory_startNoStandaloneServer() {
         assertThatThrownBy(
                         () ->

@@ -38,7 +38,7 @@ record Diagnosis(ClusterStatus status) {
                 warnings,
                 shard -> shard.leader() != null && shard.voters() < ClusterStatus.REPLICAS,
                 "fewer than three working replicas, so one more failure interrupts service"
-                        + (isSmall ? "; add nodes with 'logkv serve DIR --join HOST:PORT'" : ""));
+                        + (isSmall ? " (add nodes with 'logkv serve DIR --join HOST:PORT')" : ""));
         return warnings;
     }
 
@@ -48,13 +48,13 @@ record Diagnosis(ClusterStatus status) {
         addShards(
                 found,
                 shard -> shard.leader() == null,
-                "no leader; an election needs a majority of the replicas");
+                "no leader (an election needs a majority of the replicas)");
         for (Member member : status.members()) {
             if (!member.isReachable()) {
                 found.add(
                         member.address()
                                 + " is unreachable"
-                                + (member.isLeaving() ? "" : "; start it or remove it"));
+                                + (member.isLeaving() ? "" : " (start it or remove it)"));
                 continue;
             }
             if (member.headroomBytes() <= 0) {
@@ -71,7 +71,7 @@ record Diagnosis(ClusterStatus status) {
             long offset = clockOffsetMillis(member);
             if (Math.abs(offset) > CLOCK_OFFSET_MILLIS_MAX) {
                 found.add(
-                        "the clock of %s is about %s s %s the others; beyond 2 s, a node cannot lead"
+                        "the clock of %s is about %s s %s the others (beyond 2 s, a node cannot lead)"
                                 .formatted(
                                         member.address(),
                                         Math.round(Math.abs(offset) / 1e3),

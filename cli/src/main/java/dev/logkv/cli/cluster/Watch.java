@@ -131,7 +131,7 @@ final class Watch {
         }
         if (pace.hasPassed(stallTimeout, progressNanos)) {
             throw CommandFailure.unusable(
-                    "no progress for %s: %s; moves that have begun continue when they can"
+                    "no progress for %s: %s. Moves that have begun continue when they can"
                             .formatted(
                                     DurationConverter.words(stallTimeout),
                                     obstacles.isEmpty()
@@ -143,7 +143,9 @@ final class Watch {
             obstacles.stream()
                     .filter(saidObstacles::add)
                     .forEach(obstacle -> streams.say("warning: " + obstacle));
-            streams.say(progress());
+            if (!moving().isEmpty()) {
+                streams.say(progress());
+            }
         }
     }
 
@@ -169,7 +171,9 @@ final class Watch {
     private String progress() {
         List<Shard> moving = moving();
         List<String> parts = new ArrayList<>();
-        parts.add("waiting for %s of %s shards".formatted(moving.size(), status.shards().size()));
+        parts.add(
+                "waiting for %s of %s shards to settle"
+                        .formatted(moving.size(), status.shards().size()));
         for (Shard shard : moving) {
             for (Copy copy : shard.copies()) {
                 String replica =

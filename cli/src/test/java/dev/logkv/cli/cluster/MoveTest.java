@@ -64,7 +64,7 @@ class MoveTest {
         assertThat(a.requests).containsExactly("CLUSTER REMOVE " + id('c'));
         assertThat(text(err))
                 .contains(
-                        "waiting for 1 of 1 shards; shard 0 on "
+                        "waiting for 1 of 1 shards to settle; shard 0 on "
                                 + d.address()
                                 + ": copied 5.0 MiB of 20.0 MiB (25%)");
         assertThat(text(out))

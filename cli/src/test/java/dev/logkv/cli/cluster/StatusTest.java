@@ -74,7 +74,7 @@ class StatusTest {
                         result.out()
                                 .lines()
                                 .filter(line -> line.startsWith("warning: "))
-                                .map(line -> line.split("[,;]")[0]))
+                                .map(line -> line.split(",| \\(")[0]))
                 .containsExactly(
                         "warning: the disk of 127.0.0.1:1 is nearly full",
                         "warning: the clock of 127.0.0.1:1 is about 5 s ahead of the others",
@@ -92,7 +92,7 @@ class StatusTest {
 
         assertThat(result.out().replace(Statuses.id('a'), "A").replace('"', '\''))
                 .isEqualTo(
-                        "{'id':'c1','version':7,'self':'A','health':'unavailable','warnings':['shard 0 has no leader; an election needs a majority of the replicas'],"
+                        "{'id':'c1','version':7,'self':'A','health':'unavailable','warnings':['shard 0 has no leader (an election needs a majority of the replicas)'],"
                                 + "'members':[{'id':'A','host':'127.0.0.1','port':1,'raftPort':9,'reachable':true,'leaving':false,'headroomBytes':5368709120,'clockOffsetMillis':0}],"
                                 + "'shards':[{'index':0,'firstSlot':0,'lastSlot':16383,'term':3,'settled':true,'assigned':['A'],"
                                 + "'replicas':[{'member':'A','role':'leader','applied':90,'lag':0,'bytes':2048,'snapshotBytes':0}]}]}\n");

@@ -1,0 +1,83 @@
+package dev.logkv.server;
+
+import io.netty.util.NetUtil;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds mistakes in a node's cluster certificate that only other nodes would notice. With them, the
+ * node could join as a TLS client, and would then be a member that no other can connect to.
+ */
+final class NodeCertificate {
+    // The types of alternative names, and the extended key usages, of RFC 5280.
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+    private static final String ANY_USAGE = "2.5.29.37.0";
+    private static final List<String> SERVER_AND_CLIENT =
+            List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
+
+    private NodeCertificate() {}
+
+    /**
+     * Checks a certificate for a host name or an IP address.
+     *
+     * @throws IllegalArgumentException if other nodes would refuse it
+     */
+    static void check(X509Certificate certificate, String host) {
+        try {
+            List<String> usages = certificate.getExtendedKeyUsage();
+            if (usages != null
+                    && !usages.contains(ANY_USAGE)
+                    && !usages.containsAll(SERVER_AND_CLIENT)) {
+                throw new IllegalArgumentException(
+                        "the cluster certificate needs the extended key usages serverAuth and clientAuth");
+            }
+            checkHost(certificate, host);
+        } catch (CertificateParsingException e) {
+            throw new IllegalArgumentException(
+                    "the cluster certificate is malformed: " + e.getMessage(), e);
+        }
+    }
+
+    private static void checkHost(X509Certificate certificate, String host)
+            throws CertificateParsingException {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        List<String> names = names(certificate, address == null ? DNS_NAME : IP_ADDRESS);
+        // Without any DNS name, TLS compares the common name instead; that is left to it.
+        boolean isNamed =
+                address == null
+                        ? names.isEmpty() || names.stream().anyMatch(name -> matches(name, host))
+                        : names.stream()
+                                .map(NetUtil::createByteArrayFromIpAddressString)
+                                .anyMatch(name -> Arrays.equals(name, address));
+        if (!isNamed) {
+            throw new IllegalArgumentException(
+                    "the cluster certificate does not name the node's host %s; it needs the subjectAltName %s:%s"
+                            .formatted(host, address == null ? "DNS" : "IP", host));
+        }
+    }
+
+    private static List<String> names(X509Certificate certificate, int type)
+            throws CertificateParsingException {
+        return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .filter(name -> name.getFirst().equals(type))
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
+    }
+
+    /** Returns whether a certificate's DNS name, which may have a wildcard, covers a host. */
+    static boolean matches(String name, String host) {
+        String pattern =
+                Stream.of(name.split("\\*", -1))
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining("[^.]*"));
+        return host.matches("(?i)" + pattern + "\\.?");
+    }
+}
