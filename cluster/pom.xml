@@ -36,6 +36,13 @@
             <version>${ratis.version}</version>
             <scope>runtime</scope>
         </dependency>
+        <!-- gRPC's classes have these annotations, and javac warns if it cannot read them. -->
+        <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+            <version>${errorprone.version}</version>
+            <scope>provided</scope>
+        </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-testkit</artifactId>
