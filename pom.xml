@@ -69,6 +69,8 @@
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.13.0</lz4.version>
+        <jedis.version>8.0.2</jedis.version>
+        <lettuce.version>7.9.0.RELEASE</lettuce.version>
         <netty.version>4.2.21.Final</netty.version>
         <ratis.version>3.3.0</ratis.version>
         <!-- The version that Ratis uses. -->

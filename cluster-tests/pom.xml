@@ -32,6 +32,18 @@
             <artifactId>lincheck</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>redis.clients</groupId>
+            <artifactId>jedis</artifactId>
+            <version>${jedis.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.lettuce</groupId>
+            <artifactId>lettuce-core</artifactId>
+            <version>${lettuce.version}</version>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <profiles>
@@ -55,6 +67,13 @@
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <!-- More clients, on one shard and on six. See docs/testing.md for what they need. -->
+        <profile>
+            <id>clients</id>
+            <properties>
+                <test.jvm.args>-Dlogkv.clients=true -Dlogkv.test.timeoutSeconds=600</test.jvm.args>
+            </properties>
         </profile>
     </profiles>
 </project>

@@ -92,13 +92,13 @@
         <dependency>
             <groupId>redis.clients</groupId>
             <artifactId>jedis</artifactId>
-            <version>8.0.2</version>
+            <version>${jedis.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.lettuce</groupId>
             <artifactId>lettuce-core</artifactId>
-            <version>7.9.0.RELEASE</version>
+            <version>${lettuce.version}</version>
             <scope>test</scope>
         </dependency>
     </dependencies>
