@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,14 +39,21 @@ class ClusterBackupTest {
             try (LogKV reader = LogKV.openReadOnly(store);
                     ChangeFeed feed = reader.changes("audit", FeedStart.now())) {
                 position = feed.position();
-                follower.close();
-                try (LogKV foreign = LogKV.open(store)) {
-                    foreign.put(bytes("written"), bytes("outside Raft"));
-                }
-                follower.restart();
-                cluster.put(0, "key", "second");
-                cluster.assertConverges(0);
+                Backup continuous = Backup.in(root.resolve("continuous"));
+                var steps = new AtomicInteger();
+                continuous.follow(
+                        store,
+                        Duration.ofHours(1),
+                        2,
+                        made -> {
+                            if (steps.getAndIncrement() == 0) {
+                                rebuild(cluster, follower);
+                            }
+                            return made.number() == 1;
+                        });
 
+                assertThat(restored(continuous.restore(root.resolve("followed"))))
+                        .isEqualTo(bytes("second"));
                 assertThatThrownBy(reader::refresh).isInstanceOf(LogKVException.class);
                 assertThatThrownBy(
                                 () -> {
@@ -106,6 +114,16 @@ class ClusterBackupTest {
             assertThat(node.get(1, "key")).isEqualTo(bytes("of 1"));
             assertThat(node.get(1, "new")).isEqualTo(bytes("v"));
         }
+    }
+
+    private static void rebuild(TestCluster cluster, TestNode follower) {
+        follower.close();
+        try (LogKV foreign = LogKV.open(follower.shardPath(0, "store"))) {
+            foreign.put(bytes("written"), bytes("outside Raft"));
+        }
+        follower.restart();
+        cluster.put(0, "key", "second");
+        cluster.assertConverges(0);
     }
 
     private static byte[] restored(Backup.Restored restored) {

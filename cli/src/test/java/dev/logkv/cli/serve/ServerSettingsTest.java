@@ -144,6 +144,7 @@ class ServerSettingsTest {
     void membersDirectory_acceptsJoin_butNotClusterInit() throws IOException {
         assertThat(settings(true, "--join", "h:1", "--raft-port", "9").protection())
                 .startsWith("no TLS");
+        fails(() -> settings(false, "--cluster-recover", "id"), ExitCodes.USAGE, "of a member");
         fails(() -> settings(true, "--cluster-init"), ExitCodes.USAGE, "without --cluster-init");
     }
 
