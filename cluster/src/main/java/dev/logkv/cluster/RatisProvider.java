@@ -136,7 +136,7 @@ public final class RatisProvider implements ClusterProvider {
                             Locale.ROOT,
                             "the first three nodes hold all %d shards, which needs a heap of at least %,d MiB; set -Xmx in LOGKV_JAVA_OPTIONS",
                             shards,
-                            shards * SHARD_HEAP_BYTES >> 20));
+                            (shards * SHARD_HEAP_BYTES) >> 20));
         }
     }
 
