@@ -14,12 +14,17 @@ import java.util.stream.Collectors;
 final class TopologyReplies {
     private TopologyReplies() {}
 
-    /** {@code CLUSTER SLOTS}, which lists only the replicas that can serve reads. */
+    /**
+     * {@code CLUSTER SLOTS}, which lists only the replicas that can serve reads. A master of
+     * another shard cannot: ioredis sends it reads but no {@code READONLY}, and is redirected in a
+     * loop.
+     */
     static void slots(ReplyBuffer reply, Roles roles) {
         reply.array(roles.topology().shards().size());
         for (Shard shard : roles.topology().shards()) {
             var nodes = new ArrayList<>(roles.replicas(shard));
-            nodes.removeIf(member -> !Roles.isOnline(shard, member));
+            nodes.removeIf(
+                    member -> !Roles.isOnline(shard, member) || roles.masterOf(member) == null);
             nodes.addFirst(roles.master(shard));
             reply.array(2L + nodes.size());
             reply.integer(shard.firstSlot());

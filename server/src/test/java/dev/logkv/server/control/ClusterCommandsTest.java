@@ -26,7 +26,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void slotsAndShards_withTwoLeaders_listEachShardsLeaderFirst() {
+    void slotsAndShards_withTwoLeaders_listEachShardsLeaderAndReplicas() {
         cluster.setLeader(1, THIRD);
         String a = "[127.0.0.1, :7000, A, []]";
         String b = "[127.0.0.1, :7001, B, []]";
@@ -34,7 +34,7 @@ class ClusterCommandsTest {
 
         assertThat(run("CLUSTER SLOTS"))
                 .isEqualTo(
-                        List.of(List.of(":0, :8191", a, b, c), List.of(":8192, :16383", c, a, b))
+                        List.of(List.of(":0, :8191", a, b), List.of(":8192, :16383", c, b))
                                 .toString());
         assertThat(run("CLUSTER SHARDS"))
                 .contains(

@@ -7,6 +7,7 @@ import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,7 +42,9 @@ abstract class SharedCluster {
 
     /** With two shards, there are two masters and a replica. */
     static IntStream shardCounts() {
-        return Boolean.getBoolean(PROFILE) ? IntStream.of(1, 6) : IntStream.of(2);
+        String counts = Boolean.getBoolean(PROFILE) ? "1,6" : "2";
+        return Stream.of(System.getProperty(PROFILE + ".shards", counts).split(","))
+                .mapToInt(Integer::parseInt);
     }
 
     @BeforeParameterizedClassInvocation
