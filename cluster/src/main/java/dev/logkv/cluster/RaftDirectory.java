@@ -11,13 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.SizeInBytes;
@@ -39,9 +37,15 @@ record RaftDirectory(Path root, ShardId shard) {
         DurableFiles.deleteTree(root);
         var created = new RaftDirectory(next, shard);
         DurableFiles.createDirectories(created.group());
-        try (RaftStorage storage = created.open(RaftStorage.StartupOption.FORMAT)) {
-            created.advance(storage, configuration);
+        try (RaftStorage storage =
+                StorageImplUtils.newRaftStorage(
+                        created.group().toFile(),
+                        SizeInBytes.ZERO,
+                        RaftStorage.StartupOption.FORMAT,
+                        RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION)) {
+            storage.initialize();
         }
+        created.save(configuration);
         DurableFiles.sync(created.group());
         DurableFiles.move(next, root);
     }
@@ -70,9 +74,7 @@ record RaftDirectory(Path root, ShardId shard) {
         }
         LogEntryProto configuration = store.configuration();
         if (configuration != null) {
-            try (RaftStorage storage = open(RaftStorage.StartupOption.RECOVER)) {
-                advance(storage, configuration);
-            }
+            save(configuration);
         }
         if (!continues(applied)) {
             DurableFiles.write(floorFile(), new Encoder().putLong(applied.index()).toBytes());
@@ -112,27 +114,16 @@ record RaftDirectory(Path root, ShardId shard) {
         return !segments().isEmpty();
     }
 
-    /** Stores a configuration unless a later one is stored. Ratis would only log a failure. */
-    private void advance(RaftStorage storage, LogEntryProto configuration) throws IOException {
-        RaftConfiguration stored = ((RaftStorageImpl) storage).readRaftConfiguration();
-        if (stored == null || stored.getLogEntryIndex() < configuration.getIndex()) {
-            try (OutputStream out =
-                    new AtomicFileOutputStream(current().resolve("raft-meta.conf").toFile())) {
-                configuration.writeTo(out);
-            }
-            DurableFiles.sync(current());
+    /**
+     * Stores the configuration from which the log's entries continue. What Ratis has left in the
+     * file may be uncommitted or stale: it writes it from two threads, and only logs a failure.
+     */
+    private void save(LogEntryProto configuration) throws IOException {
+        try (OutputStream out =
+                new AtomicFileOutputStream(current().resolve("raft-meta.conf").toFile())) {
+            configuration.writeTo(out);
         }
-    }
-
-    private RaftStorage open(RaftStorage.StartupOption option) throws IOException {
-        RaftStorage storage =
-                StorageImplUtils.newRaftStorage(
-                        group().toFile(),
-                        SizeInBytes.ZERO,
-                        option,
-                        RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        storage.initialize();
-        return storage;
+        DurableFiles.sync(current());
     }
 
     private List<LogSegmentPath> segments() throws IOException {
