@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +194,20 @@ final class Router {
         Gather gather = client.gather;
         if (gather == null) {
             List<Integer> covered = coveredSlots(client, command);
+            // No node would cover such a shard, and the merged replies would be wrong.
+            Optional<Topology.Shard> leaderless =
+                    cluster.topology().shards().stream()
+                            .filter(
+                                    shard ->
+                                            shard.leader() == null
+                                                    && executor.lanes().ofShard(shard.index())
+                                                            != null)
+                            .findFirst();
+            if (leaderless.isPresent()
+                    && !covered.isEmpty()
+                    && !(client.isReadOnly() && command.has(Flag.READONLY))) {
+                return awaitLeader(leaderless.get().index(), client, request);
+            }
             if (command.name().equals("scan")) {
                 return admitScan(lane, client, command, request, covered);
             }

@@ -67,6 +67,19 @@ class AllKeysTest {
     }
 
     @Test
+    void commands_whileAShardHasNoLeader_waitForIt() throws Exception {
+        node.cluster().setLeader(1, null);
+        RespClient client = node.send("DBSIZE");
+        while (!node.run("INFO clients").contains("blocked_clients:1")) {
+            Thread.onSpinWait();
+        }
+
+        node.cluster().setLeader(1, SELF);
+
+        assertThat(client.read()).isEqualTo(":4");
+    }
+
+    @Test
     void scan_onANodeThatFollowsEveryShard_readsItsReplicas() {
         List.of(0, 1, 2).forEach(shard -> node.cluster().setLeader(shard, OTHER));
 
