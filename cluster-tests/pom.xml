@@ -20,6 +20,8 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- Lincheck attaches an agent. -->
+        <test.jvm.args>-XX:+EnableDynamicAgentLoading</test.jvm.args>
     </properties>
 
     <dependencies>

@@ -7,13 +7,20 @@ import java.util.function.Supplier;
 
 /** Waits for state that other processes change, by polling. */
 public final class Await {
+    private static final String PROPERTY = "logkv.cluster.timeoutSeconds";
+
     /** Far longer than any election or catch-up should take, also on a busy machine. */
-    private static final Duration TIMEOUT =
-            Duration.ofSeconds(Long.getLong("logkv.cluster.timeoutSeconds", 60));
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong(PROPERTY, 60));
 
     private static final Duration INTERVAL = Duration.ofMillis(25);
+    private static final Duration BACKOFF_MAX = Duration.ofMillis(300);
 
     private Await() {}
+
+    /** Returns the option that gives a child JVM the same timeout. */
+    public static String timeoutOption() {
+        return "-D" + PROPERTY + "=" + TIMEOUT.toSeconds();
+    }
 
     /** Repeats assertions until they hold; see {@link #value}. */
     public static void until(Runnable assertions) {
@@ -32,6 +39,7 @@ public final class Await {
     public static <T> T value(Supplier<T> attempt) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
+            long start = System.nanoTime();
             try {
                 return attempt.get();
             } catch (AssertionError | UncheckedIOException e) {
@@ -40,7 +48,16 @@ public final class Await {
                             "after " + TIMEOUT.toSeconds() + " s: " + e.getMessage(), e);
                 }
             }
-            LockSupport.parkNanos(INTERVAL.toNanos());
+            idle(INTERVAL.toNanos(), start);
         }
+    }
+
+    /**
+     * Idles between requests, and for longer after a slow one, so that the requests of a test leave
+     * processor time to the nodes on a busy machine.
+     */
+    public static void idle(long nanosMin, long requestStartNanos) {
+        long backoff = Math.min(2 * (System.nanoTime() - requestStartNanos), BACKOFF_MAX.toNanos());
+        LockSupport.parkNanos(Math.max(nanosMin, backoff));
     }
 }

@@ -9,7 +9,10 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
  * The main class of a node. The arguments are its directory and settings as {@code name=value}.
@@ -17,6 +20,14 @@ import java.util.function.Consumer;
  * died and the JVM halts. SIGTERM closes the server.
  */
 public final class NodeMain {
+    /** Ratis logs only changes of roles and failures; the rest would slow the node down. */
+    @SuppressWarnings("unused") // a logger that is not referenced forgets its level
+    private static final List<Logger> LOGGERS =
+            List.of(
+                    logger("org.apache.ratis", Level.SEVERE),
+                    logger("org.apache.ratis.server.raftlog", Level.WARNING),
+                    logger("org.apache.ratis.server.RaftServer$Division", Level.INFO));
+
     private static volatile long clockOffsetMillis;
 
     private NodeMain() {}
@@ -75,6 +86,12 @@ public final class NodeMain {
             case "bug" -> SeededBug.valueOf(value).install();
             default -> throw new IllegalArgumentException("unknown setting " + name);
         }
+    }
+
+    private static Logger logger(String name, Level level) {
+        Logger logger = Logger.getLogger(name);
+        logger.setLevel(level);
+        return logger;
     }
 
     private static void setClockOffset(String millis) {

@@ -81,6 +81,20 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
         return node;
     }
 
+    /**
+     * Restarts a member for a training run, and makes all nodes that this JVM starts later use an
+     * AOT cache from that run. This takes about as long as twenty starts.
+     */
+    public void cacheStartup(TestNode member, Runnable training) {
+        member.terminate();
+        NodeCommand.recordCache(root);
+        member.restart();
+        NodeCommand.useCache(root);
+        training.run();
+        member.terminate();
+        member.restart();
+    }
+
     /** Kills a node, deletes its data and forgets it. */
     public void discard(TestNode node) {
         node.wipe();

@@ -1,0 +1,40 @@
+package dev.logkv.tests.cluster.fault;
+
+import java.util.function.Consumer;
+
+/**
+ * The kinds of fault. Each injects itself, lasts for a while and heals. "Leader" and "follower"
+ * refer to a random shard.
+ */
+enum Fault {
+    KILL_LEADER(ProcessFaults::killLeader),
+    KILL_FOLLOWER(ProcessFaults::killFollower),
+    KILL_TWO(ProcessFaults::killTwo),
+    KILL_ALL(ProcessFaults::killAll),
+    TERMINATE(ProcessFaults::terminate),
+    PAUSE_LEADER(ProcessFaults::pauseLeader),
+    PAUSE_FOLLOWERS(ProcessFaults::pauseFollowers),
+    CLOCK_FORWARD(stage -> ProcessFaults.jumpClock(stage, 1)),
+    CLOCK_BACK(stage -> ProcessFaults.jumpClock(stage, -1)),
+    ISOLATE(NetworkFaults::isolate),
+    BRIDGE(NetworkFaults::bridge),
+    ONE_WAY(NetworkFaults::oneWay),
+    FULL_DISK(DiskFaults::fill),
+    WIPE(DiskFaults::wipe),
+    LOSE_TAIL(DiskFaults::loseTail),
+    CORRUPT(DiskFaults::corrupt),
+    JOIN(MembershipFaults::join),
+    REMOVE(MembershipFaults::remove),
+    REBALANCE(MembershipFaults::rebalance);
+
+    @SuppressWarnings("ImmutableEnumChecker") // a stateless function
+    private final Consumer<Stage> injection;
+
+    Fault(Consumer<Stage> injection) {
+        this.injection = injection;
+    }
+
+    void inject(Stage stage) {
+        injection.accept(stage);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.logkv.tests.cluster.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.tests.cluster.harness.NodeMain;
+import dev.logkv.tests.cluster.harness.TestCluster;
+import dev.logkv.tests.cluster.history.HistoryChecker;
+import dev.logkv.tests.cluster.history.Operation;
+import dev.logkv.tests.cluster.history.Violation;
+import dev.logkv.tests.cluster.workload.Workload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * Injects faults into a cluster under load. After each, every shard must accept writes and the
+ * cluster must settle. After each phase of several faults, the history and the digests are checked.
+ * The seed fixes the order of the faults; their victims and timing also depend on the elections.
+ */
+final class FaultRun implements AutoCloseable {
+    private static final int NODES = 3;
+    private static final int PHASE_FAULTS = 10;
+    private static final int VIOLATIONS_SHOWN = 5;
+
+    /** An AOT cache for the nodes pays off from this many faults. */
+    private static final int CACHE_FAULTS_MIN = 50;
+
+    private final TestCluster cluster;
+    private final Workload workload;
+    private final Stage stage;
+    private final Summary summary = new Summary();
+
+    /** Takes a cluster that is running, and its sandbox or null. */
+    FaultRun(TestCluster cluster, Sandbox sandbox, long seed) {
+        this.cluster = cluster;
+        workload = new Workload(cluster, seed);
+        int shards = cluster.awaitSettled().shards().size();
+        stage = new Stage(cluster, shards, workload, new Random(seed), sandbox, this::journal);
+    }
+
+    /**
+     * Runs in a {@link Sandbox}, until standard input ends at the latest. The arguments are the
+     * seed, the number of shards and the names of the faults.
+     */
+    public static void main(String[] arguments) throws IOException {
+        Thread.ofPlatform().daemon().start(() -> NodeMain.haltAfterInput(_ -> {}));
+        long seed = Long.parseLong(arguments[0]);
+        List<Fault> faults = Stream.of(arguments).skip(2).map(Fault::valueOf).toList();
+        var sandbox = new Sandbox();
+        try (var cluster = new TestCluster(sandbox::newHost)) {
+            try {
+                cluster.start(NODES, Integer.parseInt(arguments[1]));
+                try (var run = new FaultRun(cluster, sandbox, seed)) {
+                    if (faults.size() >= CACHE_FAULTS_MIN) {
+                        cluster.cacheStartup(cluster.nodes().getFirst(), run::warmUp);
+                    }
+                    run.assertSurvives(faults);
+                }
+            } finally {
+                cluster.keepLogs("seed-" + seed);
+            }
+        }
+    }
+
+    void assertSurvives(List<Fault> faults) {
+        try {
+            for (int first = 0; first < faults.size(); first += PHASE_FAULTS) {
+                int end = Math.min(first + PHASE_FAULTS, faults.size());
+                List<Violation> violations = runPhase(faults.subList(first, end));
+                assertThat(violations.stream().limit(VIOLATIONS_SHOWN))
+                        .as("the first of %s violations", violations.size())
+                        .isEmpty();
+                assertThat(workload.surprises()).as("unexpected errors").isEmpty();
+                assertThat(cluster.assertEqualDigests()).isEqualTo(3 * stage.shards());
+                System.out.println("checked " + end + " of " + faults.size() + " faults");
+            }
+            workload.assertFinishedPhasesUnchanged();
+        } catch (RuntimeException | Error e) {
+            stage.note("failed: " + e);
+            write("history.txt", workload.operations().stream().map(Operation::toString).toList());
+            throw e;
+        } finally {
+            System.out.println(summary);
+        }
+    }
+
+    /** Injects faults, and returns the violations in the clients' history. */
+    List<Violation> runPhase(List<Fault> faults) {
+        workload.start();
+        stage.awaitProgress();
+        for (Fault fault : faults) {
+            stage.note("fault " + (summary.faults() + 1) + ": " + fault);
+            fault.inject(stage);
+            long healed = System.nanoTime();
+            stage.awaitProgress();
+            summary.add(fault, Duration.ofNanos(System.nanoTime() - healed));
+            stage.note("writes have resumed");
+            cluster.awaitSettled();
+        }
+        stage.note("end of the phase");
+        List<Operation> history = workload.finish();
+        summary.add(history);
+        return HistoryChecker.check(history);
+    }
+
+    @Override
+    public void close() {
+        workload.close();
+    }
+
+    private void warmUp() {
+        cluster.awaitSettled();
+        assertThat(runPhase(List.of())).isEmpty();
+    }
+
+    private void journal(String line) {
+        write("faults.log", List.of(line));
+    }
+
+    private void write(String file, List<String> lines) {
+        try {
+            Files.write(
+                    cluster.logs().resolve(file),
+                    lines,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.logkv.tests.cluster.fault;
+
+import dev.logkv.tests.cluster.harness.TestCluster;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A few faults that need no privileges. */
+@DisabledOnOs(OS.WINDOWS)
+class FaultTest {
+    private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
+
+    @RegisterExtension final TestCluster cluster = new TestCluster();
+
+    @Test
+    void history_underKillPauseClockJumpAndWipe_isLinearizable() {
+        cluster.start(3, 2);
+
+        try (var run = new FaultRun(cluster, null, SEED)) {
+            run.assertSurvives(
+                    List.of(
+                            Fault.KILL_LEADER,
+                            Fault.PAUSE_LEADER,
+                            Fault.CLOCK_FORWARD,
+                            Fault.WIPE));
+        }
+    }
+}

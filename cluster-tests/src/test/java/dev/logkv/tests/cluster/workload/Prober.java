@@ -1,0 +1,74 @@
+package dev.logkv.tests.cluster.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.tests.cluster.harness.Await;
+import dev.logkv.tests.cluster.harness.Connection;
+import dev.logkv.tests.cluster.harness.Reply;
+import dev.logkv.tests.cluster.harness.TestNode;
+import dev.logkv.tests.cluster.history.Request;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Reads the current lists from one node, whether it leads or not, without waiting for replies. A
+ * paused or isolated leader thus gets reads that started after its successor's writes, which
+ * ordinary clients do not send because they are waiting or have left. Not thread-safe.
+ */
+final class Prober implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final TestNode node;
+    private final Recorder recorder;
+    private final Queue<Sent> unanswered = new ConcurrentLinkedQueue<>();
+    private CompletableFuture<Connection> connection;
+    private Thread receiver;
+
+    private record Sent(Request request, long startNanos) {}
+
+    Prober(TestNode node, Recorder recorder) {
+        this.node = node;
+        this.recorder = recorder;
+    }
+
+    /** Sends a read, or connects in the background. */
+    void probe(ShardKeys keys) {
+        if (receiver == null || !receiver.isAlive()) {
+            unanswered.clear();
+            connection = new CompletableFuture<>();
+            receiver = Thread.ofPlatform().daemon().name("prober").start(this::receive);
+        } else if (connection.isDone()) {
+            Request request = Request.read(Request.Action.READ_LIST, keys.list.current());
+            unanswered.add(new Sent(request, recorder.now()));
+            try {
+                connection.join().send(Commands.of(request)).flush();
+            } catch (UncheckedIOException e) {
+                connection.join().close();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        if (receiver != null) {
+            connection.thenAccept(Connection::close);
+            Await.until(() -> assertThat(receiver.isAlive()).as("a prober is alive").isFalse());
+        }
+    }
+
+    private void receive() {
+        try (Connection opened = node.connect(TIMEOUT)) {
+            connection.complete(opened);
+            while (true) {
+                Reply reply = opened.receive();
+                Sent sent = unanswered.remove();
+                recorder.record(sent.request(), node, sent.startNanos(), reply);
+            }
+        } catch (UncheckedIOException e) {
+            // The node is down, or the prober is closed. A read without a reply proves nothing.
+        }
+    }
+}

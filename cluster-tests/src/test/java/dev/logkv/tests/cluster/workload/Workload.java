@@ -1,0 +1,204 @@
+package dev.logkv.tests.cluster.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.tests.cluster.harness.Await;
+import dev.logkv.tests.cluster.harness.ClusterStatus;
+import dev.logkv.tests.cluster.harness.Reply;
+import dev.logkv.tests.cluster.harness.TestCluster;
+import dev.logkv.tests.cluster.harness.TestNode;
+import dev.logkv.tests.cluster.history.Operation;
+import dev.logkv.tests.cluster.history.Request;
+import dev.logkv.tests.cluster.history.Request.Action;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Runs clients on all shards in phases. Each phase has its own keys, and ends with a read of every
+ * key. One thread controls the workload.
+ */
+public final class Workload implements AutoCloseable {
+    private static final int CLIENTS = 8;
+
+    /** Such a client sees how a node answers a request that a fault has delayed. */
+    private static final Duration PATIENT = Duration.ofSeconds(15);
+
+    /** Such a client abandons a stalled leader, and writes to its successor. */
+    private static final Duration IMPATIENT = Duration.ofMillis(400);
+
+    /** Bounds the rate, which leaves processor time for starting nodes. */
+    private static final long IDLE_NANOS_MAX = Duration.ofMillis(40).toNanos();
+
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(80);
+
+    private final TestCluster cluster;
+    private final Random seeds;
+    private final List<ShardKeys> shards = new ArrayList<>();
+    private final Recorder recorder = new Recorder();
+    private final AtomicLong lastValue = new AtomicLong();
+    private final List<CompletableFuture<Void>> threads = new ArrayList<>();
+
+    /** The final replies of the phases so far, for the keys that cannot change any more. */
+    private final Map<Request, String> finalReplies = new LinkedHashMap<>();
+
+    private volatile boolean isRunning;
+    private volatile TestNode avoided;
+
+    /** Takes a cluster that is running. */
+    public Workload(TestCluster cluster, long seed) {
+        this.cluster = cluster;
+        seeds = new Random(seed);
+        TestNode node = cluster.runningNodes().getFirst();
+        for (ClusterStatus.Line shard : node.status().shards()) {
+            for (int i = 0; shards.size() == shard.number("index"); i++) {
+                long slot = node.call("CLUSTER", "KEYSLOT", "t" + i).integer();
+                if (slot >= shard.number("first_slot") && slot <= shard.number("last_slot")) {
+                    shards.add(new ShardKeys(shards.size(), "t" + i));
+                }
+            }
+        }
+    }
+
+    /** Starts a phase. */
+    public void start() {
+        recorder.clear();
+        shards.forEach(ShardKeys::replaceAll);
+        isRunning = true;
+        for (int i = 0; i < CLIENTS; i++) {
+            var random = new Random(seeds.nextLong());
+            Duration timeout = i % 2 == 0 ? PATIENT : IMPATIENT;
+            spawn(() -> runClient(random, timeout));
+        }
+        spawn(this::runProbers);
+    }
+
+    /**
+     * Keeps the clients away from a node, so that it gets only the prober's reads. A write in the
+     * same round would hide a bug that affects only rounds without writes.
+     *
+     * @param node null to use all nodes again
+     */
+    public void avoid(TestNode node) {
+        avoided = node;
+    }
+
+    /** Returns the time on the history's clock. */
+    public long now() {
+        return recorder.now();
+    }
+
+    /** Asserts that each shard has acknowledged a write that started after a given time. */
+    public void assertProgressSince(long nanos) {
+        threads.stream().filter(Future::isDone).forEach(CompletableFuture::join);
+        assertThat(shards.stream().filter(keys -> !recorder.hasWriteSince(keys, nanos)))
+                .extracting(ShardKeys::shard)
+                .as("the shards without an acknowledged write")
+                .isEmpty();
+    }
+
+    /** Ends a phase and returns its history. Every shard must be available. */
+    public List<Operation> finish() {
+        close();
+        var reads = new LinkedHashSet<Request>();
+        var expiring = new HashSet<String>();
+        for (Operation operation : recorder.operations()) {
+            reads.add(finalRead(operation.request()));
+            if (operation.request().action() == Action.PUT_EXPIRING) {
+                expiring.add(operation.request().value());
+            }
+        }
+        for (Request read : reads) {
+            long start = recorder.now();
+            Reply reply = read(read);
+            recorder.record(read, cluster.client().lastNode(), start, reply);
+            if (!expiring.contains(reply.toString())) {
+                finalReplies.put(read, reply.toString());
+            }
+        }
+        return recorder.operations();
+    }
+
+    /** Returns the operations so far in this phase. */
+    public List<Operation> operations() {
+        return recorder.operations();
+    }
+
+    /** Returns the operations of all phases that got an error which a cluster must not send. */
+    public List<Operation> surprises() {
+        return recorder.surprises();
+    }
+
+    /** Asserts that later faults have not changed the keys of any finished phase. */
+    public void assertFinishedPhasesUnchanged() {
+        finalReplies.forEach(
+                (read, reply) -> assertThat(read(read).toString()).as("%s", read).isEqualTo(reply));
+    }
+
+    /** Stops the clients, after their current requests. */
+    @Override
+    public void close() {
+        isRunning = false;
+        threads.forEach(CompletableFuture::join);
+        threads.clear();
+    }
+
+    private Reply read(Request read) {
+        return Await.value(
+                () -> {
+                    Reply reply = cluster.client().call(Commands.of(read));
+                    assertThat(reply.isError()).as("%s: %s", read, reply).isFalse();
+                    return reply;
+                });
+    }
+
+    private static Request finalRead(Request request) {
+        Action action =
+                switch (request.action()) {
+                    case APPEND, READ_LIST, LENGTH -> Action.READ_LIST;
+                    case PUSH, POP, READ_QUEUE -> Action.READ_QUEUE;
+                    case PUT, PUT_EXPIRING, EXPIRE, CAS, GET -> Action.GET;
+                };
+        return Request.read(action, request.key());
+    }
+
+    private void spawn(Runnable task) {
+        threads.add(
+                CompletableFuture.runAsync(
+                        task, runnable -> Thread.ofPlatform().daemon().start(runnable)));
+    }
+
+    private void runClient(Random random, Duration timeout) {
+        Supplier<String> values = () -> "v" + lastValue.incrementAndGet();
+        try (var client = new Client(cluster, recorder, random, values, timeout)) {
+            while (isRunning) {
+                long start = System.nanoTime();
+                client.step(shards.get(random.nextInt(shards.size())), avoided);
+                Await.idle(random.nextLong(IDLE_NANOS_MAX), start);
+            }
+        }
+    }
+
+    private void runProbers() {
+        var probers = new HashMap<TestNode, Prober>();
+        for (int i = 0; isRunning; i++) {
+            for (TestNode node : cluster.nodes()) {
+                probers.computeIfAbsent(node, _ -> new Prober(node, recorder))
+                        .probe(shards.get(i % shards.size()));
+            }
+            LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
+        }
+        probers.values().forEach(Prober::close);
+    }
+}

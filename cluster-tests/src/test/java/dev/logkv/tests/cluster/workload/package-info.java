@@ -1,0 +1,2 @@
+/** Concurrent clients that record a history. */
+package dev.logkv.tests.cluster.workload;
