@@ -1,6 +1,7 @@
 package dev.logkv.cluster;
 
 import java.lang.System.Logger.Level;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +14,15 @@ final class Gossip {
     private static final long CLOCK_DELAY_NANOS_MAX =
             TimeUnit.MILLISECONDS.toNanos(Clocks.TOLERANCE_MILLIS / 2);
 
+    /**
+     * A node is logged as unreachable after this many failures in a row; one that joins has a few.
+     */
+    private static final int FAILURES_LOGGED = 8;
+
     private final NodeContext node;
     private final Supplier<Report> own;
     private final Set<String> asking = ConcurrentHashMap.newKeySet();
-    private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
     Gossip(NodeContext node, Supplier<Report> own) {
         this.node = node;
@@ -72,15 +78,16 @@ final class Gossip {
     }
 
     private void answered(Placement.Member member, @Nullable Throwable failure) {
-        asking.remove(member.id());
-        if (failure == null && silent.remove(member.id())) {
-            Problems.info(member + " is reachable again");
-        } else if (failure != null
-                && node.reports().isComplete(node.placement())
-                && !node.reports().isReachable(member.id())
-                && silent.add(member.id())) {
+        String id = member.id();
+        if (failure == null) {
+            Integer count = failures.remove(id);
+            if (count != null && count >= FAILURES_LOGGED) {
+                Problems.info(member + " is reachable again");
+            }
+        } else if (failures.merge(id, 1, Integer::sum) == FAILURES_LOGGED) {
             Problems.LOG.log(
                     Level.WARNING, member + " is unreachable: " + Problems.rootMessage(failure));
         }
+        asking.remove(id);
     }
 }
