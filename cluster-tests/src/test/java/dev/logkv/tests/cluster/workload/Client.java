@@ -153,7 +153,8 @@ final class Client implements AutoCloseable {
         Connection connection = connections.get(node);
         String key = keys.list.use();
         connection.send("UNWATCH").send("WATCH", key);
-        if (read().isError() | read().isError()) {
+        boolean isFirstRefused = read().isError();
+        if (read().isError() || isFirstRefused) {
             return;
         }
         Operation length = pipeline(List.of(Request.read(Action.LENGTH, key)));
