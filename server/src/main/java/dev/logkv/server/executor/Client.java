@@ -85,6 +85,9 @@ public final class Client implements Caller {
     /** The heap size of the request that waits, with its keys' registrations; 0 if none does. */
     private long waitingBytes;
 
+    /** The heap size of the held request, if that is on its way to another lane. */
+    private long movingBytes;
+
     @Nullable Tracker tracker;
     @Nullable Command lastCommand;
     long activeMillis;
@@ -299,6 +302,7 @@ public final class Client implements Caller {
         byte[][] request = heldRequest;
         if (request != null) {
             heldRequest = null;
+            movingBytes = 0;
             return request;
         }
         request = parser.next(authenticated);
@@ -315,6 +319,7 @@ public final class Client implements Caller {
     void moveTo(Lane next, byte[][] request) {
         nextLane = next;
         heldRequest = request;
+        movingBytes = RequestParser.heapBytes(request);
     }
 
     /** Starts to wait with a request, for which the server has registered a number of keys. */
@@ -359,6 +364,8 @@ public final class Client implements Caller {
                 + libraryVersion.length
                 + registeredBytes
                 + waitingBytes
+                + movingBytes
+                + (gather == null ? 0 : gather.bytes())
                 + (transaction == null ? 0 : transaction.bytes());
     }
 }

@@ -219,6 +219,11 @@ public final class Dispatcher {
         try {
             return router == null || router.admit(lane(), client, command, request);
         } catch (CommandException e) {
+            // Only a pipeline continues without knowing that its keys are not watched. Any other
+            // connection may return to a pool, whose next user does not expect an abort.
+            if (command.name().equals("watch") && client.queuedBytes() > 0) {
+                executor.watches().fail(client);
+            }
             reject(client, command, e.reply());
             return false;
         }

@@ -47,6 +47,11 @@ final class Gather {
         return slots.isEmpty();
     }
 
+    /** Returns the heap size of what it has collected. */
+    long bytes() {
+        return bytes;
+    }
+
     /** Returns a slot of the next shard. */
     int slot() {
         return slots.element();
@@ -81,6 +86,8 @@ final class Gather {
     /** Ends the command with an error of the next shard. */
     void fail(String reason) {
         slots.clear();
+        elements.clear();
+        bytes = 0;
         if (wrote && !reason.startsWith("UNKNOWN")) {
             error = "UNKNOWN the write was applied to only some of this node's shards";
         } else if (reason.startsWith("MOVED")) {

@@ -203,9 +203,7 @@ final class Router {
                                                     && executor.lanes().ofShard(shard.index())
                                                             != null)
                             .findFirst();
-            if (leaderless.isPresent()
-                    && !covered.isEmpty()
-                    && !(client.isReadOnly() && command.has(Flag.READONLY))) {
+            if (leaderless.isPresent() && !(client.isReadOnly() && command.has(Flag.READONLY))) {
                 return awaitLeader(leaderless.get().index(), client, request);
             }
             if (command.name().equals("scan")) {

@@ -65,6 +65,11 @@ public final class Watches {
         return watcher == null ? Set.of() : watcher.keys.keySet();
     }
 
+    /** Makes a client's next transaction fail, unless the client unwatches first. */
+    void fail(Client client) {
+        byClient.computeIfAbsent(client, _ -> new Watcher()).dirty = true;
+    }
+
     /** Treats some keys as changed. */
     void invalidate(Predicate<Key> affected) {
         byKey.keySet().stream().filter(affected).toList().forEach(this::modified);

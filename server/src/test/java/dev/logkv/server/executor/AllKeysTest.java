@@ -54,16 +54,16 @@ class AllKeysTest {
 
     @Test
     void commands_onANodeThatLeadsNothing_areRedirectedUnlessReadOnly() {
-        node.cluster().setLeader(0, null);
+        node.cluster().setLeader(0, THIRD);
         node.cluster().setLeader(1, THIRD);
         node.cluster().setLeader(2, OTHER);
 
-        for (String command : List.of("DBSIZE", "SCAN 0", "KEYS *", "FLUSHDB", "KV.BUCKETS")) {
-            node.expect(command, "-MOVED 5462 127.0.0.1:7002");
+        for (String command : List.of("DBSIZE", "KEYS *", "FLUSHDB", "KV.BUCKETS")) {
+            node.expect(command, "-MOVED 0 127.0.0.1:7002");
         }
         assertThat(node.run("READONLY", "DBSIZE")).isEqualTo(":4");
         assertThat(scan()).hasSize(4);
-        node.expect("FLUSHDB", "-MOVED 5462 127.0.0.1:7002");
+        node.expect("FLUSHDB", "-MOVED 0 127.0.0.1:7002");
     }
 
     @Test
@@ -77,6 +77,20 @@ class AllKeysTest {
         node.cluster().setLeader(1, SELF);
 
         assertThat(client.read()).isEqualTo(":4");
+    }
+
+    @Test
+    void flush_onTheStandInForALeader_waitsForTheElection() {
+        node.cluster().setLeader(0, OTHER);
+        node.cluster().setLeader(1, null);
+        node.cluster().setLeader(2, OTHER);
+        RespClient client = node.send("FLUSHALL");
+        node.awaitWaiting(1);
+
+        node.cluster().setLeader(1, SELF);
+
+        assertThat(client.read()).isEqualTo("+OK");
+        node.expect("GET c", "nil");
     }
 
     @Test

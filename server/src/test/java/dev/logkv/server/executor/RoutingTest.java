@@ -100,6 +100,20 @@ class RoutingTest {
     }
 
     @Test
+    void transaction_afterARefusedWatch_isAbortedIfThatWasPipelined() {
+        node.cluster().setLeader(0, OTHER);
+        node.expect("WATCH b", MOVED_B);
+        RespClient pipelined = node.send("WATCH b", "MULTI");
+        assertThat(List.of(pipelined.read(), pipelined.read())).containsExactly(MOVED_B, "+OK");
+        node.cluster().setLeader(0, SELF);
+
+        assertThat(node.run("MULTI", "SET b 1", "EXEC")).isEqualTo("[+OK]");
+        pipelined.run("SET b 2");
+        assertThat(pipelined.run("EXEC")).isEqualTo("*nil");
+        node.expect("GET b", "1");
+    }
+
+    @Test
     void otherDatabasesAndTheClustersBucket_areRefused() {
         node.replica(0).store().bucket(Replica.STATE_BUCKET).put(new byte[1], new byte[1]);
         node.expect("SELECT 0", "+OK");
@@ -231,5 +245,24 @@ class RoutingTest {
         commits.forEach(HeldCommit::succeed);
 
         assertThat(writers).extracting(RespClient::read).containsOnly("+OK");
+    }
+
+    @Test
+    void requests_thatWaitForABusyLane_countTowardsTheInputLimit() throws Exception {
+        node.restart(3, options -> options.memoryBytes(11 << 20));
+        node.replica(0).holdNextCommit();
+        node.send("SET b 1");
+        HeldCommit commit = node.replica(0).awaitCommit();
+        String request = "SET b " + "v".repeat(550 << 10);
+        for (int writers = 1; writers <= 4; writers++) {
+            node.send(request);
+            int parts = writers + 2;
+            node.client().runUntil("CLIENT LIST", list -> list.split("cmd=set").length == parts);
+        }
+
+        node.send("SET b " + "v".repeat(700 << 10));
+
+        node.client().runUntil("INFO stats", info -> info.contains("evicted_clients:1"));
+        commit.succeed();
     }
 }
