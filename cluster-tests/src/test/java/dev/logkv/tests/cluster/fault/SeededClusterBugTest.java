@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledIfSystemProperty(named = "logkv.cluster.faults", matches = "\\d+")
 class SeededClusterBugTest {
     /** Whether a fault exposes the bug depends on races. */
-    private static final int ATTEMPTS = 60;
+    private static final int ATTEMPTS = 300;
 
     private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A few faults that need no privileges. */
 @DisabledOnOs(OS.WINDOWS)
-class FaultTest {
+class LoopbackFaultTest {
     private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
