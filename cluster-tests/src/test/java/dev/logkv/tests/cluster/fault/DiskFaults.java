@@ -24,8 +24,7 @@ final class DiskFaults {
         long freeBytes = stage.pick(List.of(0L, 0L, 1L << 20, 16L << 20));
         stage.note("leave " + freeBytes + " bytes on the disk of " + node);
         stage.sandbox().fillDisk(node, freeBytes);
-        stage.hold();
-        stage.hold();
+        stage.holdLonger();
         stage.note("free the disk of " + node);
         stage.sandbox().freeDisk(node);
         long freed = stage.workload().now();

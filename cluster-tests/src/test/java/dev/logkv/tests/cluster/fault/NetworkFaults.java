@@ -32,7 +32,7 @@ final class NetworkFaults {
         stage.note("separate " + replicas.getFirst() + " from " + replicas.getLast());
         stage.sandbox().dropPackets(replicas.getFirst(), replicas.getLast());
         stage.sandbox().dropPackets(replicas.getLast(), replicas.getFirst());
-        stage.hold();
+        stage.holdLonger();
         stage.outlast();
         heal(stage);
     }
@@ -54,7 +54,7 @@ final class NetworkFaults {
         for (TestNode other : othersThan(stage, node)) {
             cut.accept(isOutgoing ? node : other, isOutgoing ? other : node);
         }
-        stage.hold();
+        stage.holdLonger();
         stage.outlast();
         heal(stage);
     }

@@ -69,6 +69,12 @@ record Stage(
         }
     }
 
+    /** Lets a fault last twice as long, if it does not stop the writes at once. */
+    void holdLonger() {
+        hold();
+        hold();
+    }
+
     /**
      * Lets a fault of a minority last, mostly until all shards have acknowledged writes despite it.
      */
