@@ -92,7 +92,7 @@ public final class Clients {
                     .filter(client -> now - client.activeMillis > idleSecondsMax * 1000)
                     .filter(
                             client ->
-                                    !client.ready
+                                    !client.lane.binds(client)
                                             && !client.isWaiting()
                                             && !pubSub.isSubscribed(client)
                                             && !client.transport.isInProcess())
