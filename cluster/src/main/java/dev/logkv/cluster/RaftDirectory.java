@@ -68,6 +68,7 @@ record RaftDirectory(Path root, ShardId shard) {
      * @throws UnusableException if the store is too old for the log
      */
     void alignWith(ReplicaStore store) throws IOException, UnusableException {
+        repairTail();
         Applied applied = store.applied();
         if (applied.index() < indexMin()) {
             throw new UnusableException("the store is older than the start of the Raft log");
@@ -87,6 +88,7 @@ record RaftDirectory(Path root, ShardId shard) {
 
     /** Passes all entries of the log to a reader, in order. */
     void readLog(Consumer<LogEntryProto> reader) throws IOException {
+        repairTail();
         for (LogSegmentPath segment : segments()) {
             read(segment, reader);
         }
@@ -95,6 +97,14 @@ record RaftDirectory(Path root, ShardId shard) {
     long logBytes() throws IOException {
         try (Stream<Path> files = Files.list(current())) {
             return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    private void repairTail() throws IOException {
+        for (LogSegmentPath segment : segments()) {
+            if (segment.getPath().toFile().getName().startsWith("log_inprogress_")) {
+                TornTail.repair(segment.getPath());
+            }
         }
     }
 

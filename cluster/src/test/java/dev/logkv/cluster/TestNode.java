@@ -8,10 +8,13 @@ import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +29,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /** A node in this JVM, without a server. It commits puts to the bucket {@link #BUCKET}. */
@@ -48,6 +54,7 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
     final List<Cluster.Publication> publications = new CopyOnWriteArrayList<>();
     final CompletableFuture<String> ended = new CompletableFuture<>();
 
+    NodeSettings.@Nullable Credentials credentials;
     private final Map<Integer, Replica> replicas = new ConcurrentHashMap<>();
     private @Nullable Cluster cluster;
 
@@ -76,6 +83,16 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
                 true);
     }
 
+    /** Returns an entry as a segment of the Raft log stores it. */
+    static byte[] logged(LogEntryProto entry) throws IOException {
+        var out = new ByteArrayOutputStream();
+        entry.writeDelimitedTo(out);
+        var crc = new CRC32C();
+        crc.update(out.toByteArray());
+        new DataOutputStream(out).writeInt((int) crc.getValue());
+        return out.toByteArray();
+    }
+
     TestNode start(NodeSettings.Start start) {
         cluster = new RatisProvider().open(settings(start));
         cluster.start(this);
@@ -88,7 +105,7 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
                 start,
                 InetAddress.getLoopbackAddress(),
                 address,
-                null,
+                credentials,
                 () -> Options.builder().segmentBytes(1 << 20),
                 32 << 20,
                 () -> Instant.ofEpochMilli(millis()),
@@ -139,6 +156,14 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
 
     Path shardPath(int shard, String name) {
         return directory.resolve("shards").resolve(Integer.toString(shard)).resolve(name);
+    }
+
+    Path openSegment(int shard) throws IOException {
+        try (Stream<Path> files = Files.walk(shardPath(shard, "raft"))) {
+            return files.filter(file -> file.toString().contains("log_inprogress_"))
+                    .findAny()
+                    .orElseThrow();
+        }
     }
 
     @Override
