@@ -43,7 +43,10 @@ final class RaftHost implements Closeable {
         ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
         var parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (builder, _) -> builder.addService(network.service()));
+                parameters,
+                (builder, _) ->
+                        builder.addService(network.service())
+                                .intercept(new RaftInterceptor(id, this::syncVote)));
         if (network.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, network.tls());
         }
@@ -165,6 +168,15 @@ final class RaftHost implements Closeable {
     @Override
     public void close() throws IOException {
         server.close();
+    }
+
+    private void syncVote(RaftGroupId group) throws IOException {
+        DurableFiles.sync(
+                server.getDivision(group)
+                        .getRaftStorage()
+                        .getStorageDir()
+                        .getCurrentDir()
+                        .toPath());
     }
 
     private static void check(RaftClientReply reply) throws IOException {

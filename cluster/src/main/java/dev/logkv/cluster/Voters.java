@@ -43,9 +43,8 @@ final class Voters {
 
     /**
      * Fails unless a node may start a replica without a vote and a log. It must not while it is a
-     * voter, or it could help to elect a leader that lacks acknowledged writes. The same holds if a
-     * voter has its address, because Ratis would count its replies for that voter. Such a voter is
-     * removed, so that a later attempt succeeds.
+     * voter, or it could help to elect a leader that lacks acknowledged writes. That vote is
+     * removed, so that a later attempt succeeds, and so is that of a former node at its address.
      */
     static void checkMayStartAfresh(NodeContext node, ShardReplica leader, RaftPeer newcomer) {
         leader.commitAndWait(new Entry.Barrier());

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
+import dev.logkv.build.TestIdentity;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
-import dev.logkv.server.testing.TestIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

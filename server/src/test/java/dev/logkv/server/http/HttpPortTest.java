@@ -3,8 +3,8 @@ package dev.logkv.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.TestIdentity;
 import dev.logkv.server.testing.RespClient;
-import dev.logkv.server.testing.TestIdentity;
 import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;

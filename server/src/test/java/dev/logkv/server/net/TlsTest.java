@@ -1,15 +1,15 @@
 package dev.logkv.server.net;
 
-import static dev.logkv.server.testing.TestIdentity.pem;
+import static dev.logkv.build.TestIdentity.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
+import dev.logkv.build.TestIdentity;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.RespClient;
-import dev.logkv.server.testing.TestIdentity;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.UncheckedIOException;

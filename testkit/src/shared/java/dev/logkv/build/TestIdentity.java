@@ -1,6 +1,4 @@
-package dev.logkv.server.testing;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package dev.logkv.build;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,13 +61,21 @@ public final class TestIdentity {
                         label);
     }
 
+    public X509Certificate certificate() throws GeneralSecurityException {
+        return (X509Certificate) keys.getCertificate(ALIAS);
+    }
+
+    public PrivateKey privateKey() throws GeneralSecurityException {
+        return (PrivateKey) keys.getKey(ALIAS, PASSWORD.toCharArray());
+    }
+
     public String certificatePem() throws GeneralSecurityException {
-        return pem("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded());
+        return pem("CERTIFICATE", certificate().getEncoded());
     }
 
     /** Returns the private key in PKCS #8. */
     public byte[] key() throws GeneralSecurityException {
-        return keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded();
+        return privateKey().getEncoded();
     }
 
     /** Writes the certificate and the key into one new file. */
@@ -116,6 +124,8 @@ public final class TestIdentity {
                         .redirectErrorStream(true)
                         .start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(keytool.onExit().join().exitValue()).as(output).isZero();
+        if (keytool.onExit().join().exitValue() != 0) {
+            throw new IOException("keytool has failed: " + output);
+        }
     }
 }
