@@ -28,7 +28,11 @@ final class LocalShard {
     private static final long RETRY_MILLIS = 500;
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private record Running(ShardReplica replica, Leadership leadership, LogRetention retention) {}
+    private record Running(
+            ShardReplica replica,
+            Leadership leadership,
+            LogRetention retention,
+            Stalemate stalemate) {}
 
     private final NodeContext node;
     private final ShardId shard;
@@ -169,7 +173,8 @@ final class LocalShard {
                         new Running(
                                 replica,
                                 new Leadership(node, replica),
-                                new LogRetention(node, replica, raft));
+                                new LogRetention(node, replica, raft),
+                                new Stalemate(node, replica));
                 node.observer().attach(replica);
                 node.changed();
             } catch (IOException | RuntimeException e) {
@@ -205,6 +210,10 @@ final class LocalShard {
         }
         if (replica.machine().needsSnapshot()) {
             setDefect("the leader's log no longer has the entries that this replica needs");
+        }
+        if (current.stalemate().step()) {
+            setDefect(
+                    "it has missed a change of the voters, and no leader can be elected without it");
         }
         current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
         current.leadership().step(defect != null);
