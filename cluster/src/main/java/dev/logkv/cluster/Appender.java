@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class Appender extends GrpcLogAppender {
     private static final long NOTIFICATION_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A follower refuses entries without a predecessor once its snapshot index has advanced. */
+    private static final long ANSWER_VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final AwaitForSignal signal = new LatchedSignal();
     private long notifiedNanos = System.nanoTime() - NOTIFICATION_INTERVAL_NANOS;
 
@@ -53,6 +56,7 @@ final class Appender extends GrpcLogAppender {
         // Ratis would notify forever if the follower's snapshot ends just before the log starts.
         if (start == null
                 || (follower.hasAttemptedToInstallSnapshot()
+                        && System.nanoTime() - notifiedNanos < ANSWER_VALID_NANOS
                         && follower.getNextIndex() >= start.getIndex()
                         && follower.getNextIndex() == follower.getSnapshotIndex() + 1)) {
             return null;

@@ -48,6 +48,12 @@ final class LogRetention {
                 && replica.machine().neededIndex() <= log.getSnapshotIndex()) {
             return;
         }
+        purge(storeBytes, isDiskFull);
+    }
+
+    void purge(long storeBytes, boolean isDiskFull) throws IOException {
+        ReplicaStore store = replica.replicaStore();
+        RaftLog log = replica.division().getRaftLog();
         syncedBytes = replica.appliedBytes();
         syncedNanos = System.nanoTime();
         store.sync();
@@ -78,10 +84,10 @@ final class LogRetention {
             boolean isReachable = node.reports().isReachable(id);
             Report report = node.reports().last(id);
             Report.Copy copy = report == null ? null : report.copy(replica.shard());
-            // If it is unknown, a snapshot of any index may be on its way.
             long applied = copy == null || copy.applied() < 0 ? start - 1 : copy.applied();
-            if ((isReachable || includesUnreachable) && applied >= start - 1) {
-                index = Math.min(index, applied);
+            // One that is behind the log may be copying a snapshot that it has not reported yet.
+            if (isReachable || (includesUnreachable && applied >= start - 1)) {
+                index = Math.min(index, Math.max(applied, start - 1));
             }
         }
         return index;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Options;
+import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
@@ -14,6 +15,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,45 @@ class SingleNodeTest {
                 assertThatThrownBy(() -> raft.alignWith(earlier))
                         .hasMessageContaining("older than the start of the Raft log");
             }
+        }
+    }
+
+    @Test
+    void purge_reachableReplicaIsBehindOrCopying_keepsWhatItWillNeed() throws IOException {
+        try (var cluster = new TestCluster(root, 1)) {
+            ClusterNode node = cluster.leader(0).cluster();
+            assignOther(node);
+            Effects large = TestNode.put("large", new byte[600_000], Write.NO_DEADLINE);
+            for (int i = 0; i < 6; i++) {
+                cluster.commit(0, large);
+            }
+            long middle = node.replica(0).replicaStore().applied().index() - 3;
+
+            assertThat(startAfterPurge(node, middle)).isEqualTo(middle + 1);
+            assertThat(startAfterPurge(node, 0)).isEqualTo(middle + 1);
+            assertThat(startAfterPurge(node, middle + 1)).isEqualTo(middle + 2);
+        }
+    }
+
+    @Test
+    void hasRoomFor_anotherReplicasDiskIsNearlyFull_isFalse() {
+        try (var cluster = new TestCluster(root, 1)) {
+            ClusterNode node = cluster.leader(0).cluster();
+            assignOther(node);
+            node.reports()
+                    .add(
+                            new Report(
+                                    "other",
+                                    0,
+                                    0,
+                                    1,
+                                    1,
+                                    0,
+                                    ShardReplica.RESERVE_BYTES,
+                                    true,
+                                    List.of()));
+
+            assertThat(node.replica(0).hasRoomFor(1)).isFalse();
         }
     }
 
@@ -175,6 +217,25 @@ class SingleNodeTest {
             assertThat(replica.beginRound(ahead - 1).millis()).isEqualTo(ahead - 1);
             assertThat(replica.beginRound(0).millis()).isEqualTo(replica.appliedMillis());
         }
+    }
+
+    private void assignOther(ClusterNode node) {
+        var planner = new Planner(node.placement(), _ -> true);
+        planner.join("other", new TestNode(root).address);
+        node.adopt(planner.result());
+    }
+
+    /** Returns the start of the log after a purge, while another node reports an applied index. */
+    private static long startAfterPurge(ClusterNode node, long applied) throws IOException {
+        ShardReplica replica = node.replica(0);
+        var copy =
+                new Report.Copy(
+                        0, false, false, 1, applied, Report.Configuration.UNKNOWN, Map.of(), 0, 0);
+        node.reports()
+                .add(new Report("other", applied, 0, 1, 1, 0, Long.MAX_VALUE, true, List.of(copy)));
+        new LogRetention(node, replica, node.directory().raft(node.placement().shard(0)))
+                .purge(0, false);
+        return replica.division().getRaftLog().getStartIndex();
     }
 
     private static void replaceStore(TestNode node, Path store) throws IOException {
