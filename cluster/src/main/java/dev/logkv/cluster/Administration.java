@@ -61,6 +61,14 @@ final class Administration {
                 .filter(move -> !move.isEmpty());
     }
 
+    /** Spreads a placement that was committed after its proposer had given up or crashed. */
+    void adoptCommitted() {
+        ShardReplica replica = leaderOfShard0();
+        if (replica != null) {
+            node.adopt(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
+        }
+    }
+
     /** Drops the leaving members that no shard counts on, if this node leads shard 0. */
     void forgetLeavers() {
         Placement placement = node.placement();

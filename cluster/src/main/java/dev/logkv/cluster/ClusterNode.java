@@ -347,6 +347,7 @@ final class ClusterNode implements Cluster, NodeContext {
                         "this node's clock differs from most others' by more than 2 seconds, so it leads no shard");
             }
             snapshots.closeIdle();
+            administration.adoptCommitted();
             administration.forgetLeavers();
         } catch (IOException | RuntimeException e) {
             if (!hasEnded.get()) {

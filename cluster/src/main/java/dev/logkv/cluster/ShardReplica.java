@@ -177,7 +177,9 @@ final class ShardReplica implements Replica, ShardMachine.Listener {
                         && node.raft().isCall(entry.getStateMachineLogEntry(), pending.call);
         if (pending != null && isPending && isAccepted) {
             expected = new Entry.Basis(entry.getTerm(), entry.getIndex());
-            pending.outcome.complete(null);
+            if (!pending.outcome.complete(null)) {
+                expected = null; // the server was told that the round is undecided
+            }
         } else if (pending != null && (isPending || entry.getTerm() > pending.basis.term())) {
             // Had it been accepted, that would have happened before an entry of a later term.
             pending.fail("the leader of " + shard + " has changed", false);
