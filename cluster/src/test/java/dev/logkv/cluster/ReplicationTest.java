@@ -3,6 +3,7 @@ package dev.logkv.cluster;
 import static dev.logkv.cluster.TestNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.spi.Cluster;
@@ -11,7 +12,9 @@ import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -133,7 +136,7 @@ class ReplicationTest {
     }
 
     @Test
-    void restart_behindThePurgedLog_catchesUpBySnapshot() {
+    void restart_behindThePurgedLogWhileTheThirdIsDown_catchesUpBySnapshot() {
         TestNode follower = cluster.followers(0).getFirst();
         UUID storeId = follower.replica(0).store().storeId();
         follower.close();
@@ -146,11 +149,58 @@ class ReplicationTest {
             replica.replicaStore().sync();
             replica.division().getRaftLog().purge(replica.replicaStore().synced().index()).join();
         }
+        TestNode third = cluster.followers(0).getFirst();
+        third.close();
 
         follower.restart();
-        cluster.assertConverges(0);
 
+        cluster.assertConverges(0);
         assertThat(follower.replica(0).store().storeId()).isNotEqualTo(storeId);
+        third.restart();
+    }
+
+    @Test
+    void compact_corruptValueOnARunningFollower_rebuildsItsStore() throws IOException {
+        String value = "will be corrupt".repeat(10_000);
+        cluster.put(0, "corrupt", value);
+        cluster.assertConverges(0);
+        TestNode follower = cluster.followers(0).getFirst();
+        Replica before = follower.replica(0);
+        before.store().flush();
+        try (var files = Files.newDirectoryStream(follower.shardPath(0, "store"), "0*")) {
+            for (Path file : files) {
+                int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf("will be");
+                if (offset >= 0) {
+                    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+                        out.seek(offset);
+                        out.write(0);
+                    }
+                }
+            }
+        }
+
+        var _ = catchThrowable(before.store()::compact); // it fails if the rebuild is faster
+
+        cluster.await(() -> follower.replica(0) != before && follower.replica(0) != null);
+        assertThat(follower.get(0, "corrupt")).isEqualTo(bytes(value));
+    }
+
+    @Test
+    void placement_committedUnknownToItsProposer_reachesAllNodes() {
+        ClusterNode leader = cluster.leader(0).cluster();
+        var planner = new Planner(leader.placement(), _ -> true);
+        planner.configure("orphan", "value");
+
+        leader.replica(0).commitAndWait(new Entry.Place(planner.result()));
+
+        cluster.await(
+                () ->
+                        cluster.nodes.stream()
+                                .allMatch(
+                                        node ->
+                                                node.cluster()
+                                                        .placement()
+                                                        .equals(planner.result())));
     }
 
     @Test
