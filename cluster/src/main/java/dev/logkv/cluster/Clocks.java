@@ -36,9 +36,14 @@ final class Clocks {
         return clock.millis();
     }
 
-    /** Records a reading that another node has just taken. */
-    void add(String id, long millis) {
-        bases.put(id, baseOf(millis));
+    /**
+     * Records a reading that another node has taken since a {@link System#nanoTime}. Within that
+     * uncertainty it counts as close to this node's clock, so that a slow reply is no disagreement.
+     */
+    void add(String id, long millis, long sinceNanos) {
+        long earliest = baseOf(millis);
+        long latest = Math.max(earliest, millis - TimeUnit.NANOSECONDS.toMillis(sinceNanos));
+        bases.put(id, Math.clamp(baseOf(clock.millis()), earliest, latest));
     }
 
     void retain(Predicate<String> isReachable) {

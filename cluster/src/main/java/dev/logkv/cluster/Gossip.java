@@ -10,19 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Exchanges reports with every other member, and fetches newer placements. Thread-safe. */
 final class Gossip {
-    /** A slower reply says too little about the other node's clock. */
-    private static final long CLOCK_DELAY_NANOS_MAX =
-            TimeUnit.MILLISECONDS.toNanos(Clocks.TOLERANCE_MILLIS / 2);
+    /** A node is logged as unreachable after this time; one that joins fails for a moment too. */
+    private static final long LOGGED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /**
-     * A node is logged as unreachable after this many failures in a row; one that joins has a few.
+     * After a longer partition, Ratis gets new connections. On the old ones, TCP would wait up to
+     * as long again before it retransmits.
      */
-    private static final int FAILURES_LOGGED = 8;
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(PeerNetwork.PING_SECONDS);
+
+    private record Outage(long sinceNanos, boolean isLogged) {}
 
     private final NodeContext node;
     private final Supplier<Report> own;
     private final Set<String> asking = ConcurrentHashMap.newKeySet();
-    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+    private final Map<String, Outage> outages = new ConcurrentHashMap<>();
 
     Gossip(NodeContext node, Supplier<Report> own) {
         this.node = node;
@@ -46,7 +48,7 @@ final class Gossip {
                                         PeerNetwork.Method.REPORT,
                                         request)
                                 .thenAccept(reply -> receive(reply, sentNanos))
-                                .whenComplete((_, failure) -> answered(member, failure));
+                                .whenComplete((_, failure) -> answered(member, sentNanos, failure));
             }
         }
     }
@@ -67,9 +69,7 @@ final class Gossip {
 
     private void receive(Decoder reply, long sentNanos) {
         Report theirs = Report.readFrom(reply);
-        if (System.nanoTime() - sentNanos < CLOCK_DELAY_NANOS_MAX) {
-            node.clocks().add(theirs.id(), theirs.clockMillis());
-        }
+        node.clocks().add(theirs.id(), theirs.clockMillis(), sentNanos);
         node.reports().add(theirs);
         byte[] newer = reply.getOptionalArray();
         if (newer != null) {
@@ -77,14 +77,20 @@ final class Gossip {
         }
     }
 
-    private void answered(Placement.Member member, @Nullable Throwable failure) {
+    private void answered(Placement.Member member, long sentNanos, @Nullable Throwable failure) {
         String id = member.id();
+        Outage outage = outages.computeIfAbsent(id, _ -> new Outage(sentNanos, false));
+        long nanos = System.nanoTime() - outage.sinceNanos();
         if (failure == null) {
-            Integer count = failures.remove(id);
-            if (count != null && count >= FAILURES_LOGGED) {
+            outages.remove(id);
+            if (outage.isLogged()) {
                 Problems.info(member + " is reachable again");
             }
-        } else if (failures.merge(id, 1, Integer::sum) == FAILURES_LOGGED) {
+            if (outage.isLogged() && nanos >= RECONNECT_NANOS) {
+                node.raft().reconnect(id);
+            }
+        } else if (!outage.isLogged() && nanos >= LOGGED_NANOS) {
+            outages.put(id, new Outage(outage.sinceNanos(), true));
             Problems.LOG.log(
                     Level.WARNING, member + " is unreachable: " + Problems.rootMessage(failure));
         }

@@ -24,6 +24,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,18 @@ import org.jspecify.annotations.Nullable;
  * and so share its mutual TLS. Thread-safe.
  */
 final class PeerNetwork implements Closeable {
+    /** A silent connection is probed after this time, and closed after as long again. */
+    static final long PING_SECONDS = 10;
+
+    /** After a partition, a new attempt succeeds sooner than an old one that TCP keeps delaying. */
+    private static final int CONNECT_MILLIS = 3_000;
+
     private static final String SERVICE = "logkv.Cluster";
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     /** A kind of request. On the wire: never rename. */
     enum Method {
-        REPORT(2),
+        REPORT(5),
         PUBLISH(5),
         JOIN(15),
         REMOVE(15),
@@ -164,10 +171,7 @@ final class PeerNetwork implements Closeable {
         return switch (status.getCode()) {
             case FAILED_PRECONDITION -> new IllegalStateException(description);
             case ABORTED -> new RetryException(description);
-            case DEADLINE_EXCEEDED -> {
-                channel.enterIdle(); // a new connection does not wait for TCP's retransmissions
-                yield new RetryException(address + " does not answer");
-            }
+            case DEADLINE_EXCEEDED -> new RetryException(address + " does not answer");
             default -> {
                 channel.resetConnectBackoff();
                 yield new RetryException("cannot reach " + address + ": " + explain(failure));
@@ -199,6 +203,9 @@ final class PeerNetwork implements Closeable {
                                 "dns:///" + address.replace("[", "%5B").replace("]", "%5D"))
                         .proxyDetector(_ -> null)
                         .disableRetry()
+                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX);
         return (tls == null
                         ? builder.usePlaintext()

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -45,7 +46,8 @@ final class RaftHost implements Closeable {
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, _) ->
-                        builder.addService(network.service())
+                        builder.permitKeepAliveTime(PeerNetwork.PING_SECONDS / 2, TimeUnit.SECONDS)
+                                .addService(network.service())
                                 .intercept(new RaftInterceptor(id, this::syncVote)));
         if (network.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, network.tls());
@@ -105,6 +107,17 @@ final class RaftHost implements Closeable {
                 server.groupManagement(
                         GroupManagementRequest.newRemove(
                                 client, server.getId(), nextCall(), group, false, false)));
+    }
+
+    /** Replaces Ratis's connections to a node, in the background. */
+    void reconnect(String id) {
+        Thread.startVirtualThread(
+                () ->
+                        server.getServerRpc()
+                                .handleException(
+                                        RaftPeerId.valueOf(id),
+                                        new IOException("reconnect"),
+                                        true));
     }
 
     long nextCall() {

@@ -19,8 +19,8 @@ class ClocksTest {
 
     @Test
     void agrees_ownClockJumps_isFalseBeforeTheNextReport() {
-        clocks.add("a", NOW + 500);
-        clocks.add("b", NOW - 500);
+        clocks.add("a", NOW + 500, 0);
+        clocks.add("b", NOW - 500, 0);
         nanos.set(TimeUnit.MINUTES.toNanos(1));
 
         assertThat(clocks.agrees(NOW + 60_000, false)).isTrue();
@@ -29,16 +29,27 @@ class ClocksTest {
     }
 
     @Test
+    void agrees_replyWasSlow_allowsOnlyForThatDelay() {
+        nanos.set(TimeUnit.SECONDS.toNanos(4));
+        clocks.add("a", NOW - 4_000, 0);
+        clocks.add("b", NOW - HOUR, 0);
+
+        assertThat(clocks.offsetMillis("a")).isZero();
+        assertThat(clocks.offsetMillis("b")).isEqualTo(4_000 - HOUR);
+        assertThat(clocks.agrees(NOW, false)).isTrue();
+    }
+
+    @Test
     void agrees_mostClocksJump_followsThem() {
-        clocks.add("a", NOW + HOUR);
-        clocks.add("b", NOW);
+        clocks.add("a", NOW + HOUR, 0);
+        clocks.add("b", NOW, 0);
 
         assertThat(clocks.agrees(NOW + HOUR, false)).isTrue();
     }
 
     @Test
     void agrees_tie_trustsTheClockThatHasNotJumped() {
-        clocks.add("a", NOW + HOUR);
+        clocks.add("a", NOW + HOUR, 0);
 
         assertThat(clocks.agrees(NOW, false)).isTrue();
         assertThat(clocks.agrees(NOW - HOUR, false)).isFalse();
@@ -49,7 +60,7 @@ class ClocksTest {
         assertThat(clocks.agrees(NOW + HOUR, true)).isTrue();
         assertThat(clocks.agrees(NOW, false)).isFalse();
 
-        clocks.add("a", NOW);
+        clocks.add("a", NOW, 0);
         clocks.agrees(NOW, false);
         clocks.retain(_ -> false);
 

@@ -2,9 +2,9 @@ package dev.logkv.benchmarks.server;
 
 import static dev.logkv.benchmarks.server.ServerCommand.add;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine;
 
 /** The parent of the cluster benchmarks. */
 @Command(name = "cluster", description = "A cluster of local nodes, beside etcd.")
