@@ -16,7 +16,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis's sender of the log to one follower, with three corrections. */
+/** Ratis's sender of the log to one follower, with four corrections. */
 final class Appender extends GrpcLogAppender {
     private static final long NOTIFICATION_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -65,6 +65,14 @@ final class Appender extends GrpcLogAppender {
         LockSupport.parkNanos(notifiedNanos + NOTIFICATION_INTERVAL_NANOS - System.nanoTime());
         notifiedNanos = System.nanoTime();
         return start;
+    }
+
+    /** Ratis also wakes the sender after each reply, when there is usually nothing to send. */
+    @Override
+    public void notifyLogAppender() {
+        if (shouldSendAppendEntries()) {
+            signal.signal();
+        }
     }
 
     @Override
