@@ -48,7 +48,7 @@ final class RaftHost implements Closeable {
                 (builder, _) ->
                         builder.permitKeepAliveTime(PeerNetwork.PING_SECONDS / 2, TimeUnit.SECONDS)
                                 .addService(network.service())
-                                .intercept(new RaftInterceptor(id, this::syncVote)));
+                                .intercept(new RaftInterceptor(id, this::division)));
         if (network.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, network.tls());
         }
@@ -183,13 +183,8 @@ final class RaftHost implements Closeable {
         server.close();
     }
 
-    private void syncVote(RaftGroupId group) throws IOException {
-        DurableFiles.sync(
-                server.getDivision(group)
-                        .getRaftStorage()
-                        .getStorageDir()
-                        .getCurrentDir()
-                        .toPath());
+    private RaftServer.Division division(RaftGroupId group) throws IOException {
+        return server.getDivision(group);
     }
 
     private static void check(RaftClientReply reply) throws IOException {

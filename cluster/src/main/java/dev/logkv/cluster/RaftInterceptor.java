@@ -2,6 +2,7 @@ package dev.logkv.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -10,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -18,20 +20,25 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.ProtoUtils;
-import org.apache.ratis.util.function.CheckedConsumer;
+import org.apache.ratis.util.function.CheckedFunction;
 
 /**
- * Two rules of Raft that Ratis's server does not keep. It answers requests for any node, so a new
- * node at a voter's address would be counted as that voter. And it grants a vote before the rename
- * of the vote's file is durable, so it could vote again after a power loss.
+ * Keeps three rules of Raft that Ratis's server does not:
+ *
+ * <ul>
+ *   <li>It answers requests for any node, so a new node at a voter's address would count as that.
+ *   <li>It grants a vote before the rename of the vote's file is durable.
+ *   <li>It acknowledges an entry that is sent again, while the first copy still awaits its fsync.
+ * </ul>
  */
 final class RaftInterceptor implements ServerInterceptor {
     private final String id;
-    private final CheckedConsumer<RaftGroupId, IOException> voteSyncer;
+    private final CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions;
 
-    RaftInterceptor(String id, CheckedConsumer<RaftGroupId, IOException> voteSyncer) {
+    RaftInterceptor(
+            String id, CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions) {
         this.id = id;
-        this.voteSyncer = voteSyncer;
+        this.divisions = divisions;
     }
 
     @Override
@@ -41,10 +48,7 @@ final class RaftInterceptor implements ServerInterceptor {
                 new SimpleForwardingServerCall<>(call) {
                     @Override
                     public void sendMessage(R reply) {
-                        if (reply instanceof RequestVoteReplyProto vote) {
-                            sync(vote.getServerReply());
-                        }
-                        super.sendMessage(reply);
+                        super.sendMessage(durable(reply));
                     }
                 };
         return new SimpleForwardingServerCallListener<>(next.startCall(syncing, headers)) {
@@ -84,13 +88,45 @@ final class RaftInterceptor implements ServerInterceptor {
         return header != null && !header.getReplyId().toStringUtf8().equals(id);
     }
 
-    private void sync(RaftRpcReplyProto vote) {
+    /** Returns a reply that promises only what survives a power loss. */
+    @SuppressWarnings("unchecked") // a reply keeps its type
+    <R> R durable(R reply) {
+        if (reply instanceof RequestVoteReplyProto vote && vote.getServerReply().getSuccess()) {
+            syncVote(vote.getServerReply());
+        }
+        return reply instanceof AppendEntriesReplyProto append && append.getMatchIndex() >= 0
+                ? (R) limitToFlushed(append)
+                : reply;
+    }
+
+    private void syncVote(RaftRpcReplyProto header) {
         try {
-            if (vote.getSuccess()) {
-                voteSyncer.accept(ProtoUtils.toRaftGroupId(vote.getRaftGroupId()));
-            }
+            DurableFiles.sync(
+                    division(header).getRaftStorage().getStorageDir().getCurrentDir().toPath());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The leader repeats the entries that this refuses, until they are flushed. */
+    private AppendEntriesReplyProto limitToFlushed(AppendEntriesReplyProto reply) {
+        long flushed;
+        try {
+            flushed = division(reply.getServerReply()).getRaftLog().getFlushIndex();
+        } catch (IOException _) {
+            flushed = reply.getFollowerCommit(); // the group has just stopped
+        }
+        return reply.getMatchIndex() <= flushed
+                ? reply
+                : reply.toBuilder()
+                        .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+                        .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)
+                        .setMatchIndex(-1)
+                        .setNextIndex(flushed + 1)
+                        .build();
+    }
+
+    private RaftServer.Division division(RaftRpcReplyProto header) throws IOException {
+        return divisions.apply(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     }
 }

@@ -17,10 +17,15 @@ import java.util.List;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -68,6 +73,23 @@ class RaftPortTest {
     }
 
     @Test
+    void reply_forAnEntryThatIsNotFlushed_asksForItAgain() {
+        RaftServer.Division division = node.cluster().replica(0).division();
+        var interceptor = new RaftInterceptor(node.id(), _ -> division);
+        long flushed = division.getRaftLog().getFlushIndex();
+        var durable =
+                AppendEntriesReplyProto.newBuilder()
+                        .setServerReply(RaftRpcReplyProto.newBuilder().setRaftGroupId(group()))
+                        .setMatchIndex(flushed)
+                        .build();
+
+        assertThat(interceptor.durable(durable)).isSameAs(durable);
+        assertThat(interceptor.durable(durable.toBuilder().setMatchIndex(flushed + 1).build()))
+                .returns(AppendResult.INCONSISTENCY, AppendEntriesReplyProto::getResult)
+                .returns(flushed + 1, AppendEntriesReplyProto::getNextIndex);
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void start_withTls_loadsNoNativeLibraryOfNetty() throws IOException {
         assertThat(Files.readAllLines(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1))
@@ -90,14 +112,17 @@ class RaftPortTest {
         }
     }
 
+    private static RaftGroupIdProto group() {
+        return ProtoUtils.toRaftGroupIdProtoBuilder(node.cluster().placement().shard(0).group())
+                .build();
+    }
+
     private static RequestVoteReplyProto requestVote(String recipient) {
         var header =
                 RaftRpcRequestProto.newBuilder()
                         .setRequestorId(ByteString.copyFromUtf8("candidate"))
                         .setReplyId(ByteString.copyFromUtf8(recipient))
-                        .setRaftGroupId(
-                                ProtoUtils.toRaftGroupIdProtoBuilder(
-                                        node.cluster().placement().shard(0).group()));
+                        .setRaftGroupId(group());
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(node.address.host(), node.address.raftPort())
                         .proxyDetector(_ -> null)
