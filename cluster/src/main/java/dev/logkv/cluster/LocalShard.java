@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class LocalShard {
     private static final long STEP_MILLIS = 100;
     private static final long RETRY_MILLIS = 500;
+    private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int BACKOFF_DOUBLINGS_MAX = 6;
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private record Running(
@@ -57,6 +59,14 @@ final class LocalShard {
     private volatile long headroomBytes = Long.MAX_VALUE;
     private long measuredNanos = System.nanoTime() - MEASURE_NANOS;
     private int attempts;
+
+    /** The index at which the leader has confirmed that a replica without files has no vote. */
+    private long clearedIndex = -1;
+
+    /** Each copy that fails costs its source a checkpoint, so the next one waits twice as long. */
+    private int failedCopies;
+
+    private long nextCopyNanos = System.nanoTime();
 
     LocalShard(NodeContext node, ShardId shard, Semaphore fetches) {
         this.node = node;
@@ -143,7 +153,7 @@ final class LocalShard {
             if (current == null && defect == null) {
                 open();
             } else if (current == null) {
-                replaceStore(raft.exists() ? raft.indexMin() : -1);
+                replaceStore(raft.exists() ? raft.indexMin() : clearedIndex);
             } else if (!current.replica().division().getInfo().isAlive()) {
                 stop(); // Ratis closes a group when it learns that it was removed
                 return RETRY_MILLIS;
@@ -236,16 +246,23 @@ final class LocalShard {
     /** The old store is kept until the new one is complete, and the group runs until then. */
     private void replaceStore(long indexMin) throws IOException {
         Placement.Member source = chooseSource();
-        if (source == null || !fetches.tryAcquire()) {
+        if (source == null || System.nanoTime() - nextCopyNanos < 0 || !fetches.tryAcquire()) {
             return;
         }
         var copying = new SnapshotFetch(node, source, () -> isClosing() || mayDelete());
         fetch = copying;
         try {
             try {
-                copying.run(shard.index(), raft.exists(), indexMin, incoming);
+                copying.run(shard.index(), isCleared(), indexMin, incoming);
             } catch (IOException | IllegalStateException | LogKVException e) {
                 attempts++;
+                if (copying.index() >= 0) {
+                    clearedIndex = isCleared() ? clearedIndex : copying.index();
+                    nextCopyNanos =
+                            System.nanoTime()
+                                    + (BACKOFF_NANOS_MIN
+                                            << Math.min(failedCopies++, BACKOFF_DOUBLINGS_MAX));
+                }
                 DurableFiles.deleteTree(incoming);
                 throw new RetryException(
                         "cannot get a snapshot from " + source + " yet: " + e.getMessage());
@@ -264,6 +281,8 @@ final class LocalShard {
                             shard,
                             copying.totalBytes(),
                             source));
+            clearedIndex = -1;
+            failedCopies = 0;
             defect = null;
             open();
         } finally {
@@ -307,7 +326,7 @@ final class LocalShard {
             Report.Copy copy = node.reports().copy(member.id(), shard.index());
             if (leader != null && leader.id().equals(member.id())) {
                 sources.addFirst(member);
-            } else if (copy != null && copy.isRunning() && raft.exists()) {
+            } else if (copy != null && copy.isRunning() && isCleared()) {
                 sources.add(member);
             }
         }
@@ -315,6 +334,10 @@ final class LocalShard {
         return sources.isEmpty() || !(isAssigned() || raft.exists())
                 ? null
                 : sources.get(attempts % sources.size());
+    }
+
+    private boolean isCleared() {
+        return raft.exists() || clearedIndex >= 0;
     }
 
     private boolean isAssigned() {

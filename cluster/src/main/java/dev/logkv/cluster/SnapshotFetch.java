@@ -32,10 +32,11 @@ final class SnapshotFetch {
     /**
      * Creates a directory with a durable and verified store.
      *
-     * @param hasVote false if the replica has no Raft files, and so must not be a voter
+     * @param isCleared false if the leader has yet to confirm that a replica without Raft files is
+     *     not a voter
      * @param indexMin the lowest applied index that is useful
      */
-    void run(int shard, boolean hasVote, long indexMin, Path target) throws IOException {
+    void run(int shard, boolean isCleared, long indexMin, Path target) throws IOException {
         Decoder manifest =
                 node.network()
                         .call(
@@ -45,7 +46,7 @@ final class SnapshotFetch {
                                         .putInt(shard)
                                         .putString(node.id())
                                         .putAddress(node.identity().address())
-                                        .putBoolean(hasVote)
+                                        .putBoolean(isCleared)
                                         .putLong(indexMin));
         UUID session = manifest.getUuid();
         try {

@@ -52,12 +52,12 @@ final class SnapshotSource {
     private void open(Decoder request, Encoder reply) throws IOException {
         ShardReplica replica = node.replica(request.getInt());
         var receiver = new Placement.Member(request.getString(), request.getAddress(), false);
-        boolean hasVote = request.getBoolean();
+        boolean isCleared = request.getBoolean();
         long indexMin = request.getLong();
         if (replica == null || !replica.store().stats().corruptFiles().isEmpty()) {
             throw new RetryException("it has no intact replica");
         }
-        if (!hasVote) {
+        if (!isCleared) {
             Voters.checkMayStartAfresh(node, replica, receiver.peer());
         }
         replica.replicaStore().sync();

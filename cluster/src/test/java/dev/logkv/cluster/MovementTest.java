@@ -3,6 +3,7 @@ package dev.logkv.cluster;
 import static dev.logkv.cluster.TestNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,18 @@ class MovementTest {
     private static final int SHARDS = 2;
 
     @TempDir Path root;
+
+    @Test
+    void join_leadersStoreIsCorruptUnnoticed_copiesAFollowers() throws IOException {
+        try (var cluster = new TestCluster(root, 1).grow(1)) {
+            String value = "will be corrupt".repeat(10_000);
+            cluster.put(0, "key", value).corrupt(0, "will be");
+
+            cluster.grow(1);
+
+            assertThat(cluster.nodes.getLast().get(0, "key")).isEqualTo(bytes(value));
+        }
+    }
 
     @Test
     void rebalanceAndRemove_fourNodes_moveTheReplicasWithTheirData() {

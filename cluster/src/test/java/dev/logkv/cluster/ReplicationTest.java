@@ -12,9 +12,7 @@ import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -166,18 +164,7 @@ class ReplicationTest {
         cluster.assertConverges(0);
         TestNode follower = cluster.followers(0).getFirst();
         Replica before = follower.replica(0);
-        before.store().flush();
-        try (var files = Files.newDirectoryStream(follower.shardPath(0, "store"), "0*")) {
-            for (Path file : files) {
-                int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf("will be");
-                if (offset >= 0) {
-                    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
-                        out.seek(offset);
-                        out.write(0);
-                    }
-                }
-            }
-        }
+        follower.corrupt(0, "will be");
 
         var _ = catchThrowable(before.store()::compact); // it fails if the rebuild is faster
 

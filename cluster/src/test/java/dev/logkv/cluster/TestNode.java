@@ -11,6 +11,7 @@ import dev.logkv.server.spi.Write;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -156,6 +157,22 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
 
     Path shardPath(int shard, String name) {
         return directory.resolve("shards").resolve(Integer.toString(shard)).resolve(name);
+    }
+
+    /** Flushes a running store, and corrupts the large value that has a text. */
+    void corrupt(int shard, String text) throws IOException {
+        Objects.requireNonNull(replica(shard)).store().flush();
+        try (var files = Files.newDirectoryStream(shardPath(shard, "store"), "0*")) {
+            for (Path file : files) {
+                int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+                if (offset >= 0) {
+                    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+                        out.seek(offset);
+                        out.write(0);
+                    }
+                }
+            }
+        }
     }
 
     Path openSegment(int shard) throws IOException {
