@@ -34,7 +34,9 @@ import org.apache.ratis.util.function.CheckedSupplier;
 
 /** The node's Ratis server, which runs the groups of all its replicas on one port. Thread-safe. */
 final class RaftHost implements Closeable {
+    /** The state machines of the groups that are starting. */
     private final Map<RaftGroupId, StateMachine> machines = new ConcurrentHashMap<>();
+
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final RaftServer server;
@@ -48,7 +50,9 @@ final class RaftHost implements Closeable {
                 (builder, _) ->
                         builder.permitKeepAliveTime(PeerNetwork.PING_SECONDS / 2, TimeUnit.SECONDS)
                                 .addService(network.service())
-                                .intercept(new RaftInterceptor(id, this::division)));
+                                .intercept(
+                                        new RaftInterceptor(
+                                                id, machines::containsKey, this::division)));
         if (network.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, network.tls());
         }

@@ -2,6 +2,7 @@ package dev.logkv.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -30,14 +31,21 @@ import org.apache.ratis.util.function.CheckedFunction;
  *   <li>It grants a vote before the rename of the vote's file is durable.
  *   <li>It acknowledges an entry that is sent again, while the first copy still awaits its fsync.
  * </ul>
+ *
+ * <p>Requests for a group that is starting are refused too. An append would start its follower
+ * thread, and Ratis would then fail to start the group.
  */
 final class RaftInterceptor implements ServerInterceptor {
     private final String id;
+    private final Predicate<RaftGroupId> isStarting;
     private final CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions;
 
     RaftInterceptor(
-            String id, CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions) {
+            String id,
+            Predicate<RaftGroupId> isStarting,
+            CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions) {
         this.id = id;
+        this.isStarting = isStarting;
         this.divisions = divisions;
     }
 
@@ -56,11 +64,10 @@ final class RaftInterceptor implements ServerInterceptor {
 
             @Override
             public void onMessage(Q request) {
-                if (!isRefused && isForAnotherNode(request)) {
+                Status refusal = refusal(request);
+                if (!isRefused && !refusal.isOk()) {
                     isRefused = true;
-                    call.close(
-                            Status.NOT_FOUND.withDescription("this address now belongs to " + id),
-                            new Metadata());
+                    call.close(refusal, new Metadata());
                 }
                 if (!isRefused) {
                     super.onMessage(request);
@@ -76,7 +83,7 @@ final class RaftInterceptor implements ServerInterceptor {
         };
     }
 
-    private boolean isForAnotherNode(Object request) {
+    private Status refusal(Object request) {
         RaftRpcRequestProto header =
                 switch (request) {
                     case AppendEntriesRequestProto append -> append.getServerRequest();
@@ -85,7 +92,15 @@ final class RaftInterceptor implements ServerInterceptor {
                     case StartLeaderElectionRequestProto election -> election.getServerRequest();
                     default -> null;
                 };
-        return header != null && !header.getReplyId().toStringUtf8().equals(id);
+        if (header == null) {
+            return Status.OK;
+        }
+        if (!header.getReplyId().toStringUtf8().equals(id)) {
+            return Status.NOT_FOUND.withDescription("this address now belongs to " + id);
+        }
+        return isStarting.test(ProtoUtils.toRaftGroupId(header.getRaftGroupId()))
+                ? Status.UNAVAILABLE.withDescription("the replica is starting")
+                : Status.OK;
     }
 
     /** Returns a reply that promises only what survives a power loss. */

@@ -75,7 +75,7 @@ class RaftPortTest {
     @Test
     void reply_forAnEntryThatIsNotFlushed_asksForItAgain() {
         RaftServer.Division division = node.cluster().replica(0).division();
-        var interceptor = new RaftInterceptor(node.id(), _ -> division);
+        var interceptor = new RaftInterceptor(node.id(), _ -> false, _ -> division);
         long flushed = division.getRaftLog().getFlushIndex();
         var durable =
                 AppendEntriesReplyProto.newBuilder()
