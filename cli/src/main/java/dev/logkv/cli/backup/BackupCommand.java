@@ -40,7 +40,7 @@ import picocli.CommandLine.ParentCommand;
                     + " Ctrl-C. The store can then be restored to any point in time, even if"
                     + " its disk is lost.",
             "If DIR is a cluster node's directory, every shard on that node is backed up:"
-                    + " into REPOSITORY/shards/N, unless there is only shard 0."
+                    + " into REPOSITORY/shards/N, unless the cluster has one shard."
         },
         footer = {
             "",
@@ -114,8 +114,8 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /**
-     * Backs up each shard into a repository of its own. A single shard 0 continues the backups of
-     * the store that founded the cluster.
+     * Backs up each shard into a repository of its own. A cluster's only shard continues the
+     * backups of the store that founded it.
      */
     private int backUpNode(Path node) {
         List<Integer> shards =
@@ -125,7 +125,10 @@ public final class BackupCommand implements Callable<Integer> {
         if (shards.isEmpty()) {
             throw CommandFailure.unusable("the cluster node in " + node + " holds no shard");
         }
-        if (shards.equals(List.of(0)) && NodeLayout.shards(repository).isEmpty()) {
+        List<Integer> earlier = NodeLayout.shards(repository);
+        if (shards.equals(List.of(0))
+                && earlier.isEmpty()
+                && NodeLayout.shardCount(NodeLayout.store(node, 0)) == 1) {
             return backUp(NodeLayout.store(node, 0), repository);
         }
         if (follow) {
@@ -137,6 +140,14 @@ public final class BackupCommand implements Callable<Integer> {
         }
         for (int shard : shards) {
             backUp(NodeLayout.store(node, shard), NodeLayout.shard(repository, shard));
+        }
+        for (int shard : earlier) {
+            if (!shards.contains(shard)) {
+                context.streams()
+                        .say(
+                                ("this node no longer has shard %s, and a restore would use its old backups. Back it up on another node, then delete %s")
+                                        .formatted(shard, NodeLayout.shard(repository, shard)));
+            }
         }
         return ExitCodes.OK;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -126,6 +127,31 @@ class NodeLayoutTest {
         assertThat(succeed("scan", NodeLayout.store(restored, 0))).isEqualTo("k\tsecond\n");
         assertThat(succeed("scan", NodeLayout.store(restored, 2))).isEqualTo("k\tother\n");
         assertThat(Cli.run("restore", backups, restored).err()).contains("is not empty");
+    }
+
+    @Test
+    void backup_onlyShardZeroOfSeveral_restoresToItsPosition() {
+        try (LogKV db = LogKV.open(replica)) {
+            byte[] applied = ByteBuffer.allocate(65).put((byte) 1).putInt(21, 4).array();
+            db.bucket("cluster.state").put(bytes("applied"), applied);
+        }
+
+        succeed("backup", node, backups);
+        succeed("restore", backups, restored);
+
+        assertThat(succeed("scan", NodeLayout.store(restored, 0))).isEqualTo("k\tfirst\n");
+    }
+
+    @Test
+    void backup_afterAShardHasMovedAway_warnsOfItsOldBackups() throws IOException {
+        write(NodeLayout.store(node, 2), "other");
+        assertThat(Cli.run("backup", node, backups).err()).isEmpty();
+        Files.move(NodeLayout.shard(node, 2), root.resolve("moved"));
+
+        Cli.Result result = Cli.run("backup", node, backups);
+
+        assertThat(result.err()).contains("no longer has shard 2").doesNotContain("shard 0");
+        assertThat(result.exitCode()).isZero();
     }
 
     private static void write(Path store, String value) {
