@@ -16,12 +16,15 @@ import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +157,7 @@ public final class LogKVServer implements AutoCloseable {
     public static LogKVServer start(Path directory, ServerOptions options) {
         NodeStartup node = NodeStartup.of(directory, options).orElse(null);
         if (node != null) {
-            return start(node.open(LogKVServer::prepareShard), node.options());
+            return start(node.open(shardPreparer()), node.options());
         }
         LogKV store = LogKV.open(directory, options.storeOptions().build());
         try {
@@ -211,9 +214,10 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
-    /** Implements {@link NodeSettings#preparer}. */
-    static void prepareShard(LogKV store) {
-        ShardPreparation.run(store);
+    /** Returns a {@link NodeSettings#preparer}. */
+    static Consumer<LogKV> shardPreparer() {
+        var scanned = new HashSet<UUID>();
+        return store -> ShardPreparation.run(store, scanned);
     }
 
     /** Returns the address on which the server listens. */

@@ -14,7 +14,9 @@ import dev.logkv.server.storage.StoreCommitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
@@ -39,10 +41,12 @@ final class ShardPreparation {
      * Writes the layout marker if there is none, and warns of values that are too large for a
      * cluster to write.
      *
+     * @param scanned the ids of the stores that were already searched for such values: an adopted
+     *     store is prepared both before and after its files move
      * @throws IllegalStateException if a database other than 0 has keys, or a reserved bucket holds
      *     other data; nothing was changed
      */
-    static void run(LogKV store) {
+    static void run(LogKV store, Set<UUID> scanned) {
         var overlay = new Overlay(store, Long.MAX_VALUE);
         Layout.initialize(overlay);
         var keyspace = new Keyspace(overlay, new SplittableRandom(), 0);
@@ -63,7 +67,9 @@ final class ShardPreparation {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
-        new ShardPreparation(store).warnOfLargeValues(keyspace.database(0));
+        if (scanned.add(store.storeId())) {
+            new ShardPreparation(store).warnOfLargeValues(keyspace.database(0));
+        }
     }
 
     private void warnOfLargeValues(Database database) {

@@ -35,7 +35,7 @@ public final class DecoratedServer {
     /** Returns a store in memory that is ready to be a shard. */
     public static LogKV newShard() {
         LogKV store = LogKV.inMemory();
-        LogKVServer.prepareShard(store);
+        LogKVServer.shardPreparer().accept(store);
         return store;
     }
 

@@ -10,6 +10,7 @@ import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class NodeLifecycleTest {
     void prepareShard_withKeysInAnotherDatabase_fails() {
         try (LogKV store = LogKV.inMemory()) {
             fill(store, "SELECT 3", "SET k v");
-            assertThatThrownBy(() -> LogKVServer.prepareShard(store))
+            assertThatThrownBy(() -> LogKVServer.shardPreparer().accept(store))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageStartingWith(
                             "database 3 has keys (1), but a cluster has only database 0");
@@ -76,7 +77,7 @@ class NodeLifecycleTest {
     }
 
     @Test
-    void prepareShard_withLargeValues_warnsWithExamples() {
+    void prepareShard_withLargeValues_warnsOnceWithExamples() {
         var warnings = new ArrayList<String>();
         Logger logger = Logger.getLogger(ShardPreparation.class.getName());
         logger.setFilter(entry -> !warnings.add(entry.getMessage()));
@@ -84,7 +85,9 @@ class NodeLifecycleTest {
             fill(store, "SETRANGE large 4000000 v", "SET small v");
             store.bucket("files").put(Text.bytes("video"), new byte[4 << 20]);
 
-            LogKVServer.prepareShard(store);
+            Consumer<LogKV> preparer = LogKVServer.shardPreparer();
+            preparer.accept(store);
+            preparer.accept(store);
         } finally {
             logger.setFilter(null);
         }
