@@ -24,10 +24,8 @@ final class RatisLogFilter implements Filter {
 
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
-    /** By logger, its last message without numbers, and when that was shown. */
-    private final Map<String, Shown> shown = new HashMap<>();
-
-    private record Shown(String message, Instant time) {}
+    /** The recently shown messages, with their logger and without numbers, and their times. */
+    private final Map<String, Instant> shown = new HashMap<>();
 
     @Override
     public synchronized boolean isLoggable(LogRecord record) {
@@ -39,17 +37,11 @@ final class RatisLogFilter implements Filter {
         if (record.getLevel().intValue() < least.intValue()) {
             return false;
         }
-        String message = String.valueOf(record.getMessage()).replaceAll("\\d+", "");
-        Shown last = shown.get(logger);
-        if (last != null
-                && last.message().equals(message)
-                && Duration.between(last.time(), record.getInstant())
-                                .abs()
-                                .compareTo(REPEAT_INTERVAL)
-                        < 0) {
-            return false;
-        }
-        shown.put(logger, new Shown(message, record.getInstant()));
-        return true;
+        Instant now = record.getInstant();
+        shown.values()
+                .removeIf(
+                        time -> Duration.between(time, now).abs().compareTo(REPEAT_INTERVAL) >= 0);
+        String message = logger + " " + String.valueOf(record.getMessage()).replaceAll("\\d+", "");
+        return shown.putIfAbsent(message, now) == null;
     }
 }

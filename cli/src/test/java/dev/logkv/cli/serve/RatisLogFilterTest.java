@@ -30,6 +30,7 @@ class RatisLogFilterTest {
         assertThat(shows(APPENDER, Level.SEVERE, "failed at index 12", 59)).isFalse();
         assertThat(shows(APPENDER, Level.SEVERE, "failed at index 13", 60)).isTrue();
         assertThat(shows(APPENDER, Level.SEVERE, "another failure", 61)).isTrue();
+        assertThat(shows(APPENDER, Level.SEVERE, "failed at index 14", 62)).isFalse();
     }
 
     private boolean shows(String logger, Level level, String message, long second) {
