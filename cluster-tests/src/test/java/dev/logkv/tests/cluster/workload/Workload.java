@@ -39,7 +39,7 @@ public final class Workload implements AutoCloseable {
     private static final Duration IMPATIENT = Duration.ofMillis(400);
 
     /** Bounds the rate, which leaves processor time for starting nodes. */
-    private static final long IDLE_NANOS_MAX = Duration.ofMillis(40).toNanos();
+    private static final long IDLE_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(80);
 
