@@ -83,7 +83,7 @@ final class RaftInterceptor implements ServerInterceptor {
         };
     }
 
-    private Status refusal(Object request) {
+    Status refusal(Object request) {
         RaftRpcRequestProto header =
                 switch (request) {
                     case AppendEntriesRequestProto append -> append.getServerRequest();

@@ -19,6 +19,7 @@ import javax.net.ssl.SSLSocket;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -70,6 +71,22 @@ class RaftPortTest {
         assertThat(requestVote(node.id()).getTerm()).isEqualTo(1);
         assertThatThrownBy(() -> requestVote("former"))
                 .hasMessageContaining("now belongs to " + node.id());
+    }
+
+    @Test
+    void append_whileTheGroupStarts_isRefused() {
+        var append =
+                AppendEntriesRequestProto.newBuilder()
+                        .setServerRequest(
+                                RaftRpcRequestProto.newBuilder()
+                                        .setReplyId(ByteString.copyFromUtf8(node.id()))
+                                        .setRaftGroupId(group()))
+                        .build();
+
+        assertThat(new RaftInterceptor(node.id(), _ -> true, _ -> null).refusal(append).isOk())
+                .isFalse();
+        assertThat(new RaftInterceptor(node.id(), _ -> false, _ -> null).refusal(append).isOk())
+                .isTrue();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
@@ -82,6 +83,10 @@ public final class PubSub {
      * on this node.
      */
     public long publish(Call call, byte[] channel, byte[] payload, boolean sharded) {
+        if (executor.cluster() != null
+                && (long) channel.length + payload.length > Publication.BYTES_MAX) {
+            throw new CommandException("ERR a message in a cluster is limited to 3 MiB");
+        }
         var publication = new Publication(channel, payload, sharded);
         List<Audience> audiences = audiences(publication);
         call.keyspace().overlay().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);

@@ -70,7 +70,10 @@ public interface Cluster extends AutoCloseable {
 
     /** A pub/sub message. The arrays must not change. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Publication(byte[] channel, byte[] payload, boolean isSharded) {}
+    record Publication(byte[] channel, byte[] payload, boolean isSharded) {
+        /** The limit for the channel and the payload together. */
+        public static final int BYTES_MAX = 3 << 20;
+    }
 
     /**
      * A hash of a replica's data. Replicas with the same index have the same hash.

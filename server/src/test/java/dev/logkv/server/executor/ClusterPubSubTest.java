@@ -41,6 +41,13 @@ class ClusterPubSubTest {
     }
 
     @Test
+    void publish_tooLargeForTheOtherNodes_isRefused() {
+        assertThat(node.client().send("PUBLISH", "c", "x".repeat(Publication.BYTES_MAX)).read())
+                .isEqualTo("-ERR a message in a cluster is limited to 3 MiB");
+        assertThat(published()).isEmpty();
+    }
+
+    @Test
     void received_isDeliveredButNotSentOn() {
         RespClient subscriber = subscribe("PSUBSCRIBE n*");
         node.cluster()
