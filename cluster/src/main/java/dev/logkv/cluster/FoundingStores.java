@@ -33,6 +33,14 @@ final class FoundingStores {
                         "the store in %s was never a shard, so it cannot be shard %s of %s"
                                 .formatted(path, index, count));
             }
+        } else if (applied.shard().index() == index && applied.shard().count() > count) {
+            throw new IllegalStateException(
+                    "the store in %s was shard %s of %s, but the directory lacks %s of them. Restore every shard N to shards/N/store, from the backups of other nodes"
+                            .formatted(
+                                    path,
+                                    index,
+                                    applied.shard().count(),
+                                    applied.shard().count() - count));
         } else if (applied.shard().index() != index || applied.shard().count() != count) {
             throw new IllegalStateException(
                     "the store in %s was shard %s of %s, so it cannot be shard %s of %s. Restore every shard N to shards/N/store"

@@ -101,7 +101,7 @@ class ClusterBackupTest {
         assertRefused(restored.directory, "was shard 1 of 2, so it cannot be shard 0 of 2");
         Files.move(shards.resolve("0"), root.resolve("aside"));
         Files.move(shards.resolve("1"), shards.resolve("0"));
-        assertRefused(restored.directory, "was shard 0 of 2, so it cannot be shard 0 of 1");
+        assertRefused(restored.directory, "was shard 0 of 2, but the directory lacks 1 of them");
         assertRefused(
                 root.resolve("aside/store"), "was shard 1 of 2, so it cannot be shard 0 of 1");
         Files.move(root.resolve("aside"), shards.resolve("1"));
