@@ -91,7 +91,7 @@ final class Health {
         String leaderless =
                 current == null ? "" : indexes(current.shards(), shard -> shard.leader() == null);
         if (!leaderless.isEmpty()) {
-            text.append("; shards without a leader: ").append(leaderless);
+            text.append("; no leader for shard ").append(leaderless);
         }
         return Page.text(HttpResponseStatus.OK, text.toString());
     }
@@ -119,9 +119,7 @@ final class Health {
                 indexes(
                         query.isEmpty() ? current.shards() : List.of(current.shards().get(index)),
                         shard -> !current.self().equals(shard.leader()));
-        return others.isEmpty()
-                ? health
-                : unavailable("shards that this node does not lead: " + others);
+        return others.isEmpty() ? health : unavailable("this node does not lead shard " + others);
     }
 
     private static String indexes(List<Shard> shards, Predicate<Shard> filter) {

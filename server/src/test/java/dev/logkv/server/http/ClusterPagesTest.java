@@ -28,11 +28,11 @@ class ClusterPagesTest {
         assertThat(get("/health/leader")).isEqualTo("200 ok");
         cluster.setLeader(1, null);
 
-        assertThat(get("/health")).isEqualTo("200 ok; shards without a leader: 1");
+        assertThat(get("/health")).isEqualTo("200 ok; no leader for shard 1");
         assertThat(get("/health/leader?shard=0")).startsWith("200 ok");
         assertThat(get("/health/leader?shard=1"))
                 .isEqualTo(get("/health/leader"))
-                .isEqualTo("503 shards that this node does not lead: 1");
+                .isEqualTo("503 this node does not lead shard 1");
         assertThat(get("/health/leader?shard=2"))
                 .isEqualTo(get("/health/leader?shrad=0"))
                 .isEqualTo("400 the only parameter is shard, from 0 to 1");
