@@ -114,7 +114,8 @@ final class TopologyView {
             } else {
                 role = votes || best == null ? Topology.Role.FOLLOWER : Topology.Role.LEARNER;
             }
-            long applied = last == null ? -1 : last.applied();
+            // A replica that is copying reports the snapshot's index, which it does not have yet.
+            long applied = last == null || !last.isRunning() ? -1 : last.applied();
             long estimate = best == null ? 0 : Math.max(0, best.applied() - applied);
             copies.add(
                     new Topology.Copy(

@@ -75,6 +75,7 @@ public record Topology(
     /**
      * A member's replica of a shard.
      *
+     * @param appliedIndex -1 if it is unknown, or the replica needs a snapshot
      * @param lag the number of log entries that it is behind the leader
      * @param bytes the size of its store, or what it has received of a snapshot
      * @param snapshotBytes the size of the snapshot that it is receiving, or 0
