@@ -20,7 +20,7 @@ import org.apache.ratis.util.FileUtils;
 final class SnapshotSource {
     static final int CHUNK_BYTES = 1 << 20;
 
-    /** A checkpoint that nobody reads for this long is deleted. */
+    /** A checkpoint that is not read for this long is deleted. */
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private record Session(Path directory, List<Path> files, AtomicLong usedNanos) {}
