@@ -20,4 +20,5 @@ module dev.logkv.server {
     exports dev.logkv.server.spi;
 
     uses dev.logkv.server.spi.ClusterProvider;
+    uses dev.logkv.server.spi.InterpreterProvider;
 }

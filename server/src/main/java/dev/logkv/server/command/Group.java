@@ -11,7 +11,9 @@ public enum Group {
     LIST,
     SET,
     SORTED_SET,
+    STREAM,
     TRANSACTIONS,
+    SCRIPTING,
     PUBSUB,
     /** The {@code KV.*} commands. */
     BUCKET

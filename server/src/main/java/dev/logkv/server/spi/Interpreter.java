@@ -1,0 +1,75 @@
+package dev.logkv.server.spi;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+
+/** Compiles and runs the scripts of {@code EVAL}. It is used by one thread at a time. */
+public interface Interpreter extends AutoCloseable {
+
+    /**
+     * The limits of one run of a script.
+     *
+     * @param time how long it may run
+     * @param memoryBytes what it may allocate, in addition to the compiled scripts
+     * @param transferBytes the size of its reply, and of each command that it calls
+     */
+    record Limits(Duration time, long memoryBytes, int transferBytes) {}
+
+    /** A compiled script. */
+    interface Script extends AutoCloseable {
+        /**
+         * Runs the script, and returns its reply, encoded in the client's protocol. An error that
+         * the script raises or returns is a reply like any other.
+         *
+         * <p>An exception from the invocation ends the script, which cannot catch it, and is
+         * rethrown.
+         *
+         * @throws ScriptException if it exceeds a limit; the server undoes its effects
+         */
+        byte[] run(Invocation invocation);
+
+        /** Frees the compiled code. */
+        @Override
+        void close();
+    }
+
+    /** The input of one run, and its access to the server. */
+    interface Invocation {
+        List<byte[]> keys();
+
+        List<byte[]> arguments();
+
+        /** Returns whether the client expects the script's reply in RESP3. */
+        boolean isResp3();
+
+        /**
+         * Runs a command, and returns its encoded reply, which may be an error. The buffer has an
+         * array, and is valid until the next call.
+         *
+         * @param request at least the name; the server may retain the arrays
+         */
+        ByteBuffer call(byte[][] request, boolean resp3);
+
+        /**
+         * Returns whether the client's user may run a command, as the reply {@code :1} or {@code
+         * :0}; or an error reply, if the command or its arity is invalid.
+         */
+        ByteBuffer mayCall(byte[][] request);
+    }
+
+    /**
+     * Compiles a script.
+     *
+     * @param sha the SHA-1 of the source in lower case, which error replies name
+     * @param source Lua text, in which the server has blanked a leading {@code #!} line
+     * @throws ScriptException if it does not compile
+     */
+    Script compile(String sha, byte[] source);
+
+    /** Returns the native memory that the interpreter occupies. */
+    long usedBytes();
+
+    @Override
+    void close();
+}

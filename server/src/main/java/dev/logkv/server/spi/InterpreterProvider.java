@@ -1,0 +1,11 @@
+package dev.logkv.server.spi;
+
+/** The service that the module {@code logkv-lua} provides. It is loaded only to enable scripts. */
+public interface InterpreterProvider {
+    /**
+     * Loads the native library, and creates an interpreter.
+     *
+     * @throws IllegalStateException if the library cannot be loaded; the message names the cause
+     */
+    Interpreter create(Interpreter.Limits limits);
+}
