@@ -10,6 +10,7 @@ import dev.logkv.server.control.ConnectionCommands;
 import dev.logkv.server.control.InfoCommand;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.control.PubSubCommands;
+import dev.logkv.server.control.ScriptCommands;
 import dev.logkv.server.control.ServerCommands;
 import dev.logkv.server.control.TrackingCommands;
 import dev.logkv.server.control.TransactionCommands;
@@ -62,6 +63,7 @@ final class Commands {
         SortedSetCommands.declare(table);
 
         TransactionCommands.declare(executor);
+        ScriptCommands.declare(executor);
         PubSubCommands.declare(executor);
         BucketCommands.declare(table);
     }

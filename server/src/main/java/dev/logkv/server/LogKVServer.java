@@ -10,6 +10,7 @@ import dev.logkv.server.net.SocketTransport;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
@@ -60,6 +61,7 @@ public final class LogKVServer implements AutoCloseable {
     private final Listener listener;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
+    private volatile @Nullable Interpreter interpreter;
     private volatile boolean closing;
 
     /** Serves either a store or a cluster. */
@@ -115,6 +117,12 @@ public final class LogKVServer implements AutoCloseable {
                         : new HttpPort(
                                 httpAddress, options.tls(), options.httpAccess(), store, executor);
         http = port;
+        ScriptOptions scripts = options.scripts();
+        if (scripts != null) {
+            Interpreter created = scripts.createInterpreter(options.limits());
+            interpreter = created;
+            executor.enableScripts(created);
+        }
         Commands.declare(executor, new Node(store, options.durability(), listener::address));
         executor.start();
         listener.startAccepting();
@@ -328,6 +336,7 @@ public final class LogKVServer implements AutoCloseable {
     private void release() {
         EventLoops.stop(loop);
         Optional.ofNullable(http).ifPresent(HttpPort::close);
+        Optional.ofNullable(interpreter).ifPresent(Interpreter::close);
         SERVED.remove(store);
     }
 }

@@ -9,6 +9,7 @@ import dev.logkv.server.http.Access;
 import dev.logkv.server.net.PemFile;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsIdentity;
+import dev.logkv.server.spi.InterpreterProvider;
 import dev.logkv.server.spi.NodeSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,6 +48,7 @@ public final class ServerOptions {
     private final long roundNanosMax;
     private final InstantSource clock;
     private final ClusterOptions cluster;
+    private final @Nullable ScriptOptions scripts;
 
     private ServerOptions(Builder builder) {
         bind = builder.bind;
@@ -68,6 +70,11 @@ public final class ServerOptions {
                         builder.raftPort,
                         builder.advertisedHost,
                         builder.clusterTls);
+        scripts =
+                builder.scripts
+                        ? new ScriptOptions(
+                                builder.scriptTimeMax, builder.scriptBytesMax, builder.interpreter)
+                        : null;
         check();
     }
 
@@ -84,6 +91,7 @@ public final class ServerOptions {
         roundNanosMax = other.roundNanosMax;
         clock = other.clock;
         cluster = other.cluster;
+        scripts = other.scripts;
         check();
     }
 
@@ -154,6 +162,11 @@ public final class ServerOptions {
         return cluster;
     }
 
+    /** Returns null if scripts are disabled. */
+    @Nullable ScriptOptions scripts() {
+        return scripts;
+    }
+
     @Nullable InetSocketAddress httpAddress() {
         return httpPort == null ? null : new InetSocketAddress(address().getAddress(), httpPort);
     }
@@ -200,6 +213,10 @@ public final class ServerOptions {
         private long memoryBytes = Runtime.getRuntime().maxMemory();
         private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
         private InstantSource clock = InstantSource.system();
+        private boolean scripts;
+        private InterpreterProvider interpreter = ScriptOptions::fromClassPath;
+        private Duration scriptTimeMax = Duration.ofSeconds(5);
+        private long scriptBytesMax = 128 << 20;
         private @Nullable Integer shards;
         private @Nullable Endpoint member;
         private @Nullable String lostCluster;
@@ -310,6 +327,35 @@ public final class ServerOptions {
         }
 
         /**
+         * Sets whether clients may run Lua scripts. That loads native code, and needs {@code
+         * logkv-lua} on the class path. Allow scripts only to trusted clients.
+         */
+        public Builder scripts(boolean enabled) {
+            scripts = enabled;
+            return this;
+        }
+
+        /** Sets the time after which a script is aborted without effects; 5 seconds by default. */
+        public Builder scriptTimeMax(Duration time) {
+            if (time.compareTo(Duration.ofMillis(1)) < 0
+                    || time.compareTo(Duration.ofDays(1)) > 0) {
+                throw new IllegalArgumentException(
+                        "the time limit of scripts must be between 1 millisecond and 1 day");
+            }
+            scriptTimeMax = time;
+            return this;
+        }
+
+        /**
+         * Sets the memory beyond which a script is aborted without effects; 128 MiB by default. It
+         * is outside the heap.
+         */
+        public Builder scriptBytesMax(long bytes) {
+            scriptBytesMax = checked("scriptBytesMax", bytes, 1 << 20, Long.MAX_VALUE);
+            return this;
+        }
+
+        /**
          * Founds a cluster, with the data in the directory if it has any. This is refused once the
          * directory belongs to a member. A node needs {@code logkv-cluster} on the class path.
          *
@@ -381,6 +427,12 @@ public final class ServerOptions {
                             identity.chain(),
                             List.copyOf(new PemFile(authorities).certificates()));
             return this;
+        }
+
+        /** Enables scripts with a test's own interpreter. */
+        Builder interpreter(InterpreterProvider provider) {
+            interpreter = provider;
+            return scripts(true);
         }
 
         /** Lifts the time limit of a round, so that a test determines which commands share one. */

@@ -88,5 +88,7 @@ final class ServeArguments {
                             + " files allows.")
     int clientsMax = 16_384;
 
+    @Mixin ScriptArguments scripts = new ScriptArguments();
+
     @Mixin NodeArguments node = new NodeArguments();
 }

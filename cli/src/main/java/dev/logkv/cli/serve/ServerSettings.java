@@ -67,15 +67,33 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         } else if (!given.httpHosts.isEmpty()) {
             throw CommandFailure.usage("--http-host needs --http-port");
         }
+        addScripts(given.scripts, options);
         NodeOptions.add(given.node, bind, isMember, options);
         String protection =
                 (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
-                        + (password != null ? ", password" : ", no password");
+                        + (password != null ? ", password" : ", no password")
+                        + (given.scripts.enabled ? ", scripts" : "");
         return new ServerSettings(
                 options.build(),
                 Objects.requireNonNullElse(bind, InetAddress.getLoopbackAddress()),
                 clientsMax,
                 protection);
+    }
+
+    private static void addScripts(ScriptArguments given, ServerOptions.Builder options) {
+        if (!given.enabled && (given.timeMax != null || given.bytesMax != null)) {
+            throw CommandFailure.usage("--script-time and --script-memory need --scripts");
+        }
+        options.scripts(given.enabled);
+        if (given.timeMax != null) {
+            options.scriptTimeMax(given.timeMax);
+        }
+        if (given.bytesMax != null) {
+            if (given.bytesMax < 1 << 20) {
+                throw CommandFailure.usage("--script-memory must be at least 1 MiB");
+            }
+            options.scriptBytesMax(given.bytesMax);
+        }
     }
 
     private static void addTls(ServeArguments given, ServerOptions.Builder options)

@@ -88,6 +88,15 @@ public final class Command {
         return flags.contains(flag);
     }
 
+    /** Returns whether it may change data, itself or through the commands that its script calls. */
+    public boolean mayWrite() {
+        return has(Flag.WRITE) || (runsScript() && !has(Flag.READONLY));
+    }
+
+    public boolean runsScript() {
+        return group == Group.SCRIPTING && scope == Scope.KEY;
+    }
+
     public boolean changesSubscriptions() {
         return group == Group.PUBSUB && scope == Scope.CONNECTION;
     }

@@ -109,6 +109,11 @@ public final class CommandTable {
             return write(name, arity, syntax, handler).with(Flag.GROWS);
         }
 
+        /** Declares a command that reads and changes data only through other commands. */
+        public Command script(String name, int arity, String syntax, Consumer<Call> handler) {
+            return add(name, arity, syntax, Scope.KEY, handler);
+        }
+
         public Command connection(String name, int arity, String syntax, Consumer<Call> handler) {
             return add(name, arity, syntax, Scope.CONNECTION, handler);
         }

@@ -52,7 +52,7 @@ public record KeyPositions(
         if (countIndex > 0) {
             String invalid = "ERR Invalid arguments specified for command";
             long count = Numbers.parseInteger(request[countIndex], invalid);
-            if (count < 1 || count >= request.length - countIndex) {
+            if (count < 0 || count >= request.length - countIndex) {
                 throw new CommandException(invalid);
             }
             keys.addAll(

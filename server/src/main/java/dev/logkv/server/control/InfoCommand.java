@@ -6,6 +6,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.Scripts;
 import dev.logkv.server.executor.Statistics;
 import dev.logkv.server.executor.Statistics.CommandCounter;
 import dev.logkv.server.executor.Statistics.Counter;
@@ -131,10 +132,13 @@ public final class InfoCommand {
         report.add("tracking_clients", executor.tracking().clientCount());
     }
 
-    private static void memory(Report report) {
+    private void memory(Report report) {
+        Scripts scripts = executor.scripts();
         Runtime runtime = Runtime.getRuntime();
         report.addBytes("used_memory", runtime.totalMemory() - runtime.freeMemory());
         report.addBytes("heap_max", runtime.maxMemory());
+        report.addBytes("used_memory_lua", scripts == null ? 0 : scripts.usedBytes());
+        report.add("number_of_cached_scripts", scripts == null ? 0 : scripts.count());
         report.addBytes("maxmemory", 0);
         report.add("maxmemory_policy", "noeviction");
     }

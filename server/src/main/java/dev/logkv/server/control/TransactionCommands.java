@@ -57,7 +57,8 @@ public final class TransactionCommands {
         call.reply().array(transaction.queue().size());
         try {
             for (Transaction.Queued queued : transaction.queue()) {
-                executor.dispatcher().runNested(client, queued.command(), queued.request());
+                executor.dispatcher()
+                        .runNested(client, queued.command(), queued.request(), call.reply());
             }
         } catch (CommandException e) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + e.reply());

@@ -4,6 +4,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Outbox.Dependence;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
@@ -60,10 +61,9 @@ public final class Dispatcher {
      *
      * @throws CommandException if the error must undo the outer command too
      */
-    public void runNested(Client client, Command command, byte[][] request) {
-        Outbox outbox = lane().outbox();
-        ReplyBuffer reply = outbox.replies();
+    public void runNested(Client client, Command command, byte[][] request, ReplyBuffer reply) {
         int from = reply.position();
+        boolean wasNested = isNested;
         isNested = true;
         try {
             invoke(new Call(command, request, client, lane().keyspace(), reply, null));
@@ -71,9 +71,11 @@ public final class Dispatcher {
             if (e.abortsTransaction()) {
                 throw e;
             }
-            outbox.replaceWithError(from, e.reply());
+            reply.truncate(from);
+            reply.error(e.reply());
+            executor.statistics().addError(e.reply());
         } finally {
-            isNested = false;
+            isNested = wasNested;
         }
     }
 
@@ -187,6 +189,10 @@ public final class Dispatcher {
         }
         if (command.has(Flag.NETWORK_ONLY) && client.transport.isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
+        }
+        if (command.group() == Group.SCRIPTING && executor.scripts() == null) {
+            throw new CommandException(
+                    "ERR scripts are disabled; start the server with --scripts to enable them");
         }
         if (!client.isResp3()
                 && !command.has(Flag.WHILE_SUBSCRIBED)

@@ -9,6 +9,7 @@ import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.storage.Overlay;
 import java.time.InstantSource;
@@ -45,6 +46,7 @@ public final class Executor {
     private final @Nullable Router router;
     private final Dispatcher dispatcher;
     private final Lanes lanes;
+    private @Nullable Scripts scripts;
     private long lastClientId;
 
     /**
@@ -96,6 +98,11 @@ public final class Executor {
         this.router = cluster == null ? null : new Router(this, cluster);
         this.dispatcher = new Dispatcher(this);
         this.lanes = new Lanes(this, store, committer);
+    }
+
+    /** Enables scripts, before the start. The caller closes the interpreter after the end. */
+    public void enableScripts(Interpreter interpreter) {
+        scripts = new Scripts(this, interpreter);
     }
 
     /** Commits the layout marker of a new keyspace, and starts the expiry sweep. */
@@ -180,6 +187,11 @@ public final class Executor {
 
     public Dispatcher dispatcher() {
         return dispatcher;
+    }
+
+    /** Returns null if scripts are disabled. */
+    public @Nullable Scripts scripts() {
+        return scripts;
     }
 
     public Clients clients() {

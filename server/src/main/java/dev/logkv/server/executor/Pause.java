@@ -81,7 +81,7 @@ public final class Pause {
     }
 
     private static boolean writes(Command command) {
-        return command.has(Flag.WRITE) || command.has(Flag.PUBLISHES);
+        return command.mayWrite() || command.has(Flag.PUBLISHES);
     }
 
     private void cancelTimer() {

@@ -33,6 +33,13 @@ final class RequestSlots {
         return slots.slot;
     }
 
+    /** Returns the slot of a command that a script calls, as above. */
+    static int of(Command command, byte[][] request, int shards) {
+        var slots = new RequestSlots(shards);
+        slots.add(command, request);
+        return slots.slot;
+    }
+
     private void add(Command command, byte[][] request) {
         if (command.has(Flag.ALL_KEYS) && slot == Router.NO_SLOT) {
             slot = 0;
@@ -44,6 +51,9 @@ final class RequestSlots {
             return; // The handler rejects the number of keys, with a more specific error.
         }
         names.forEach(this::add);
+        if (command.runsScript() && shards == 1 && slot == Router.NO_SLOT) {
+            slot = 0; // it may use keys that it has not declared
+        }
     }
 
     private void add(byte[] name) {

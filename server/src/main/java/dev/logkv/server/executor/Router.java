@@ -280,7 +280,7 @@ final class Router {
         return (transaction != null && Transaction.isExec(command))
                 ? executor.watches().keysOf(client).isEmpty()
                         && transaction.queue().stream()
-                                .noneMatch(queued -> queued.command().has(Flag.WRITE))
+                                .noneMatch(queued -> queued.command().mayWrite())
                 : command.has(Flag.READONLY);
     }
 

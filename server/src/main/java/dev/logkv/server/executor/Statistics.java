@@ -52,6 +52,7 @@ public final class Statistics {
         FAILED_CALLS
     }
 
+    private static final int ERROR_CODES_MAX = 128;
     private static final int COMMAND_COUNTERS = CommandCounter.values().length;
 
     private final AtomicLongArray counters = new AtomicLongArray(Counter.values().length);
@@ -107,7 +108,12 @@ public final class Statistics {
     /** Counts an error reply. The codes are the server's own, so their number is bounded. */
     void addError(String reply) {
         add(Counter.TOTAL_ERROR_REPLIES, 1);
-        errors.merge(reply.split(" ", 2)[0], 1L, Long::sum);
+        String code = reply.split(" ", 2)[0];
+        // A script can return any text as an error.
+        boolean isListed =
+                errors.containsKey(code)
+                        || (errors.size() < ERROR_CODES_MAX && code.matches("\\w{1,32}"));
+        errors.merge(isListed ? code : "ERR", 1L, Long::sum);
     }
 
     private static void add(AtomicLongArray values, int index, long amount) {

@@ -12,8 +12,9 @@ final class Turns {
     // A round ends after the command that reaches this number, its size or its time limit.
     private static final int ROUND_COMMANDS_MAX = 1024;
 
-    /** The time bound applies only after this many commands, so that slow ones share a commit. */
-    private static final int ROUND_COMMANDS_MIN = 8;
+    // A round with few commands may take longer, so that slow ones share a commit.
+    private static final int FEW_COMMANDS = 8;
+    private static final int FEW_COMMANDS_TIME_FACTOR = 50;
 
     /** A client with more requests yields to the others after this many. */
     private static final int TURN_COMMANDS_MAX = 64;
@@ -174,8 +175,9 @@ final class Turns {
 
     private boolean hasRoom() {
         return roundCommands < ROUND_COMMANDS_MAX
-                && (roundCommands < ROUND_COMMANDS_MIN
-                        || timer.nanos() - roundStartNanos < executor.limits().roundNanosMax())
+                && (timer.nanos() - roundStartNanos)
+                                / (roundCommands < FEW_COMMANDS ? FEW_COMMANDS_TIME_FACTOR : 1)
+                        < executor.limits().roundNanosMax()
                 && keyspace.overlay().bytes() < roundBytesMax
                 && outbox.bytes() < roundBytesMax;
     }

@@ -158,6 +158,13 @@ public final class ReplyBuffer {
         header(resp3 ? '>' : '*', count);
     }
 
+    /** Writes a complete reply that is encoded already. */
+    public void encoded(byte[] reply) {
+        reserve(reply.length);
+        System.arraycopy(reply, 0, bytes, length, reply.length);
+        length += reply.length;
+    }
+
     /**
      * Writes something before a {@linkplain #position position}. This is for the header of an
      * aggregate whose length is known only after its elements have been written.
