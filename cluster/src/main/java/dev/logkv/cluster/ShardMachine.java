@@ -40,6 +40,9 @@ final class ShardMachine extends BaseStateMachine {
     /** The lowest index of a snapshot that the leader's log continues; -1 if none is needed. */
     private volatile long neededIndex = -1;
 
+    /** Why an entry could not be applied, if one could not. */
+    private volatile @Nullable Throwable failure;
+
     ShardMachine(ReplicaStore store, Listener listener) {
         this.store = store;
 
@@ -75,8 +78,8 @@ final class ShardMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        return CompletableFuture.completedFuture(
-                apply(transaction.getLogEntry()) ? ACCEPTED : Message.EMPTY);
+        return apply(transaction.getLogEntry())
+                .thenApply(isAccepted -> isAccepted ? ACCEPTED : Message.EMPTY);
     }
 
     @Override
@@ -84,12 +87,13 @@ final class ShardMachine extends BaseStateMachine {
             long term, long index, RaftConfigurationProto configuration) {
         // With a snapshot notification, Ratis also reports the leader's configuration, in term 0.
         if (term > 0) {
-            apply(
-                    LogEntryProto.newBuilder()
-                            .setTerm(term)
-                            .setIndex(index)
-                            .setConfigurationEntry(configuration)
-                            .build());
+            var _ =
+                    apply(
+                            LogEntryProto.newBuilder()
+                                    .setTerm(term)
+                                    .setIndex(index)
+                                    .setConfigurationEntry(configuration)
+                                    .build());
         }
     }
 
@@ -125,17 +129,25 @@ final class ShardMachine extends BaseStateMachine {
         listener.failed("cannot write the Raft log", cause);
     }
 
-    /** A failure must be thrown: Ratis would only log a failed future, and apply the next entry. */
-    private boolean apply(LogEntryProto entry) {
+    /**
+     * After a failure, no further entry is applied. The failure must not be thrown: if the group is
+     * closing at that moment, Ratis waits forever for the entry to be applied.
+     */
+    private CompletableFuture<Boolean> apply(LogEntryProto entry) {
+        Throwable earlier = failure;
+        if (earlier != null) {
+            return CompletableFuture.failedFuture(earlier);
+        }
         boolean isAccepted;
         try {
             isAccepted = store.apply(entry);
         } catch (RuntimeException | Error e) {
+            failure = e;
             listener.failed("cannot apply entry " + entry.getIndex() + " of the Raft log", e);
-            throw e;
+            return CompletableFuture.failedFuture(e);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         listener.applied(entry, isAccepted);
-        return isAccepted;
+        return CompletableFuture.completedFuture(isAccepted);
     }
 }

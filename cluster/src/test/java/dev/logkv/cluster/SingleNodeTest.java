@@ -161,16 +161,28 @@ class SingleNodeTest {
     void apply_entryOfANewerRelease_stopsTheNode() {
         try (var cluster = new TestCluster(root, 1)) {
             ClusterNode node = cluster.leader(0).cluster();
+            ShardReplica replica = node.replica(0);
+            long index = replica.division().getRaftLog().getNextIndex();
 
-            var _ =
+            var unknown =
+                    node.raft().propose(replica.division(), 0, new byte[] {Encoder.VERSION + 1});
+            var next =
                     node.raft()
                             .propose(
-                                    node.replica(0).division(),
-                                    0,
-                                    new byte[] {Encoder.VERSION + 1});
+                                    replica.division(),
+                                    -1,
+                                    new Entry.Round(
+                                                    new Entry.Basis(replica.term(), index),
+                                                    0,
+                                                    List.of())
+                                            .encode());
 
             assertThat(cluster.nodes.getFirst().ended.join())
                     .contains("cannot apply entry", "version 2");
+            // Ratis goes on, so that it can close, but the store stays before the entry.
+            assertThat(unknown.join().getStateMachineException()).hasMessageContaining("version 2");
+            assertThat(next.join().getStateMachineException()).hasMessageContaining("version 2");
+            assertThat(replica.replicaStore().applied().index()).isLessThan(index);
         }
     }
 
