@@ -26,8 +26,15 @@ import dev.logkv.server.data.QueueCommands;
 import dev.logkv.server.data.SetCommands;
 import dev.logkv.server.data.SortCommand;
 import dev.logkv.server.data.SortedSetCommands;
+import dev.logkv.server.data.StreamClaims;
+import dev.logkv.server.data.StreamCommands;
+import dev.logkv.server.data.StreamGroupCommands;
+import dev.logkv.server.data.StreamPendingCommands;
+import dev.logkv.server.data.StreamReads;
+import dev.logkv.server.data.StreamReports;
 import dev.logkv.server.data.StringCommands;
 import dev.logkv.server.executor.Executor;
+import dev.logkv.server.type.StreamNodeLimits;
 
 /** The list of all groups of commands. */
 final class Commands {
@@ -36,12 +43,13 @@ final class Commands {
     /** Fills an executor's command table. The manual lists the commands in this order. */
     static void declare(Executor executor, Node node) {
         CommandTable table = executor.commands();
+        var nodeLimits = new StreamNodeLimits();
         ConnectionCommands.declare(executor);
         ClientCommands.declare(executor);
         ClientListCommands.declare(executor);
         TrackingCommands.declare(executor);
         CommandTableCommands.declare(table);
-        ConfigCommands.declare(executor, node);
+        ConfigCommands.declare(executor, node, nodeLimits);
         InfoCommand.declare(executor, node);
         ServerCommands.declare(executor);
         ClusterCommands.declare(executor);
@@ -61,6 +69,13 @@ final class Commands {
         ListCommands.declare(table);
 
         SortedSetCommands.declare(table);
+
+        StreamCommands.declare(table, nodeLimits);
+        StreamReads.declare(table);
+        StreamGroupCommands.declare(table);
+        StreamPendingCommands.declare(table);
+        StreamClaims.declare(table);
+        StreamReports.declare(table);
 
         TransactionCommands.declare(executor);
         ScriptCommands.declare(executor);

@@ -11,8 +11,10 @@ import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +23,6 @@ import org.jspecify.annotations.Nullable;
  * are undone, so it need not validate before it writes. Argument 0 is the command's name.
  */
 public final class Call {
-
-    /**
-     * A request to wait until one of some keys has a type.
-     *
-     * @param timeoutMillis 0 to wait forever
-     */
-    public record Wait(List<Key> keys, Type type, long timeoutMillis) {}
 
     private final Command command;
     private final byte[][] arguments;
@@ -215,14 +210,36 @@ public final class Call {
     public @Nullable Item awaitFirst(List<byte[]> names, Type type, long timeoutMillis) {
         Item item = firstExisting(readyKey == null ? names : List.of(readyKey.name()), type);
         if (item == null) {
-            reserve((long) names.size() * Caller.REGISTRATION_BYTES);
-            wait =
-                    new Wait(
-                            names.stream().map(name -> new Key(caller.database(), name)).toList(),
-                            type,
-                            timeoutMillis);
+            Wait.Condition condition = new Wait.OfType(type);
+            await(names, _ -> condition, arguments, timeoutMillis);
         }
         return item;
+    }
+
+    /**
+     * Asks to wait until one of some keys meets its condition, which none does now. The handler
+     * then writes the reply for a caller that cannot wait, as for {@link #awaitFirst}.
+     *
+     * @param conditions returns the condition for an index into the names. Of equal names, the
+     *     first counts
+     * @param request what runs when the wait ends
+     */
+    public void await(
+            List<byte[]> names,
+            IntFunction<Wait.Condition> conditions,
+            byte[][] request,
+            long timeoutMillis) {
+        reserve((long) names.size() * Caller.REGISTRATION_BYTES);
+        var byKey = new HashMap<Key, Wait.Condition>();
+        for (int i = 0; i < names.size(); i++) {
+            byKey.putIfAbsent(new Key(caller.database(), names.get(i)), conditions.apply(i));
+        }
+        wait = new Wait(byKey, request, timeoutMillis);
+    }
+
+    /** Returns the key that has ended the command's wait, or null on its first execution. */
+    public @Nullable Key readyKey() {
+        return readyKey;
     }
 
     /** Returns whether the command runs again, after a wait. */
@@ -230,7 +247,7 @@ public final class Call {
         return readyKey != null;
     }
 
-    /** Returns what {@link #awaitFirst} wants to wait for, or null. */
+    /** Returns what {@link #await} wants to wait for, or null. */
     public @Nullable Wait requestedWait() {
         return wait;
     }

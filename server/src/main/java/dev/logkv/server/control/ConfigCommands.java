@@ -9,6 +9,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.type.StreamNodeLimits;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,15 +22,15 @@ public final class ConfigCommands {
     private final Executor executor;
     private final Map<String, Setting> byName = new LinkedHashMap<>();
 
-    private ConfigCommands(Executor executor, Node node) {
+    private ConfigCommands(Executor executor, Node node, StreamNodeLimits nodeLimits) {
         this.executor = executor;
-        for (Setting setting : Settings.of(executor, node)) {
+        for (Setting setting : Settings.of(executor, node, nodeLimits)) {
             setting.names().forEach(name -> byName.put(name, setting));
         }
     }
 
-    public static void declare(Executor executor, Node node) {
-        var commands = new ConfigCommands(executor, node);
+    public static void declare(Executor executor, Node node, StreamNodeLimits nodeLimits) {
+        var commands = new ConfigCommands(executor, node, nodeLimits);
         CommandTable.Declarations group = executor.commands().group(Group.SERVER);
         group.node("config|get", -3, "parameter [parameter ...]", commands::get);
         // A client may try to set a password, although there is no such setting.

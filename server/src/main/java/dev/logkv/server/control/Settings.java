@@ -8,6 +8,7 @@ import dev.logkv.server.executor.PubSub;
 import dev.logkv.server.executor.SlowLog;
 import dev.logkv.server.executor.TrackingTable;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.type.StreamNodeLimits;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -25,9 +26,10 @@ final class Settings {
 
     private Settings() {}
 
-    static List<Setting> of(Executor executor, Node node) {
+    static List<Setting> of(Executor executor, Node node, StreamNodeLimits nodeLimits) {
         return Stream.of(
                         adjustable(executor),
+                        streamNodes(nodeLimits),
                         fixed(node, executor.cluster() != null),
                         encodingThresholds())
                 .flatMap(List::stream)
@@ -87,6 +89,22 @@ final class Settings {
                         bulkBytesMax,
                         clients::bulkBytesMax,
                         bytes -> clients.setBulkBytesMax((int) bytes)));
+    }
+
+    private static List<Setting> streamNodes(StreamNodeLimits limits) {
+        return List.of(
+                Setting.integer(
+                        "stream-node-max-entries",
+                        0,
+                        Long.MAX_VALUE,
+                        limits::entriesMax,
+                        limits::setEntriesMax),
+                Setting.memory(
+                        "stream-node-max-bytes",
+                        0,
+                        Long.MAX_VALUE,
+                        limits::bytesMax,
+                        limits::setBytesMax));
     }
 
     private static Setting notifications(PubSub pubSub) {

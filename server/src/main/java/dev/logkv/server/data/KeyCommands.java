@@ -143,6 +143,7 @@ public final class KeyCommands {
                     case LIST -> "quicklist";
                     case HASH, SET -> item.isInline() ? "listpack" : "hashtable";
                     case ZSET -> item.isInline() ? "listpack" : "skiplist";
+                    case STREAM -> "stream";
                 };
         call.reply().bulk(encoding == null ? null : Text.bytes(encoding));
     }

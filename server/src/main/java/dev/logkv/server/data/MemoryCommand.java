@@ -12,6 +12,8 @@ import dev.logkv.server.type.ListValue;
 import dev.logkv.server.type.MemberTable;
 import dev.logkv.server.type.SetValue;
 import dev.logkv.server.type.SortedSetValue;
+import dev.logkv.server.type.StreamId;
+import dev.logkv.server.type.StreamValue;
 import java.util.LongSummaryStatistics;
 
 /**
@@ -55,12 +57,26 @@ public final class MemoryCommand {
             case HASH -> meanBytes(new HashValue(item), samples, true);
             case SET -> meanBytes(new SetValue(item), samples, false);
             case ZSET -> meanBytes(new SortedSetValue(item), samples, false) + Double.BYTES;
+            case STREAM -> meanBytes(new StreamValue(item), samples);
         };
     }
 
     private static double meanBytes(ListValue list, long samples) {
         var lengths = new LongSummaryStatistics();
         list.forEach(0, samples, ListEnd.LEFT, (_, _, length) -> lengths.accept(length));
+        return lengths.getAverage();
+    }
+
+    private static double meanBytes(StreamValue stream, long samples) {
+        var lengths = new LongSummaryStatistics();
+        stream.forEach(
+                StreamId.MIN,
+                StreamId.MAX,
+                false,
+                entry -> {
+                    lengths.accept(StreamId.BYTES + entry.encoded().length);
+                    return lengths.getCount() < samples;
+                });
         return lengths.getAverage();
     }
 

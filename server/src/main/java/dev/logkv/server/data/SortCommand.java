@@ -189,7 +189,7 @@ public final class SortCommand {
                         set.ranks(span.from(), span.count(), reversed),
                         scored -> retain(elements, scored.member()));
             }
-            case STRING, HASH -> throw CommandException.wrongType();
+            case STRING, HASH, STREAM -> throw CommandException.wrongType();
         }
         return elements;
     }

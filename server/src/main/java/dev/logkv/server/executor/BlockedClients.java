@@ -1,9 +1,9 @@
 package dev.logkv.server.executor;
 
-import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Wait;
+import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
-import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -11,24 +11,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of a lane that wait for keys, in the order in which they started to wait. */
 final class BlockedClients {
 
     /** A blocked request. The timer is null if it waits forever. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Blocked(
-            Command command, byte[][] request, Call.Wait condition, @Nullable Future<?> timer) {}
+    record Blocked(Command command, Wait awaited, long ticket, @Nullable Future<?> timer) {}
 
     /** A client that can be served from a key. */
     record Resumption(Client client, Blocked blocked, Key key) {}
 
+    private record Waiter(Client client, Wait.Condition condition) {}
+
+    /** The clients that wait for one key. */
+    private static final class Waiters {
+        final TreeMap<Long, Waiter> byTicket = new TreeMap<>();
+
+        /** The number of conditions that the key's absence meets. */
+        int metByAbsence;
+
+        /** The clients with lower tickets have been checked since the key last changed. */
+        long uncheckedTicket;
+    }
+
     private final Executor executor;
     private final Lane lane;
-    private final Map<Key, LinkedHashSet<Client>> byKey = new HashMap<>();
+    private final Map<Key, Waiters> byKey = new HashMap<>();
 
     /** The keys with waiting clients that have changed, oldest change first. */
     private final LinkedHashSet<Key> changed = new LinkedHashSet<>();
@@ -37,6 +48,8 @@ final class BlockedClients {
 
     /** The clients whose timeout has passed. They wait until a round replies. */
     private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
+
+    private long nextTicket;
 
     BlockedClients(Executor executor, Lane lane) {
         this.executor = executor;
@@ -66,18 +79,22 @@ final class BlockedClients {
         return all.isEmpty();
     }
 
-    void block(Client client, Call call, Call.Wait condition) {
-        byte[][] request = call.request();
+    void block(Client client, Command command, Wait wait) {
         Future<?> timer =
-                condition.timeoutMillis() == 0
+                wait.timeoutMillis() == 0
                         ? null
-                        : executor.schedule(() -> expire(client), condition.timeoutMillis());
-        client.blocked = new Blocked(call.command(), request, condition, timer);
+                        : executor.schedule(() -> expire(client), wait.timeoutMillis());
+        long ticket = nextTicket++;
+        client.blocked = new Blocked(command, wait, ticket, timer);
         all.add(client);
-        client.beginWait(request, condition.keys().size());
-        for (Key key : condition.keys()) {
-            byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(client);
-        }
+        client.beginWait(wait.request(), wait.conditions().size());
+        wait.conditions()
+                .forEach(
+                        (key, condition) -> {
+                            Waiters waiters = byKey.computeIfAbsent(key, _ -> new Waiters());
+                            waiters.byTicket.put(ticket, new Waiter(client, condition));
+                            waiters.metByAbsence += condition.isMetByAbsence() ? 1 : 0;
+                        });
     }
 
     /** Ends a client's wait without a reply. Returns whether it waited. */
@@ -93,32 +110,40 @@ final class BlockedClients {
         if (blocked.timer() != null) {
             blocked.timer().cancel(false);
         }
-        for (Key key : blocked.condition().keys()) {
+        for (Key key : blocked.awaited().conditions().keySet()) {
             byKey.computeIfPresent(
                     key,
-                    (_, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
+                    (_, waiters) -> {
+                        Waiter left = waiters.byTicket.remove(blocked.ticket());
+                        if (left != null && left.condition().isMetByAbsence()) {
+                            waiters.metByAbsence--;
+                        }
+                        return waiters.byTicket.isEmpty() ? null : waiters;
+                    });
         }
         return true;
     }
 
     void modified(Key key) {
-        if (!byKey.isEmpty() && byKey.containsKey(key)) {
+        Waiters waiters = byKey.isEmpty() ? null : byKey.get(key);
+        if (waiters != null) {
+            waiters.uncheckedTicket = 0;
             changed.add(key);
         }
     }
 
     void replaced(int database) {
-        byKey.keySet().stream().filter(key -> key.database() == database).forEach(changed::add);
+        byKey.keySet().stream().filter(key -> key.database() == database).forEach(this::modified);
     }
 
     void recheckAll() {
-        changed.addAll(byKey.keySet());
+        byKey.keySet().forEach(this::modified);
     }
 
     /** Ends all waits, and has their requests routed again. */
     void rerouteAll() {
         for (Client client : List.copyOf(all)) {
-            client.heldRequest = Objects.requireNonNull(client.blocked).request();
+            client.heldRequest = Objects.requireNonNull(client.blocked).awaited().request();
             remove(client);
             executor.lanes().wake(client);
         }
@@ -143,21 +168,45 @@ final class BlockedClients {
     }
 
     /** Ends the wait of the next client that can be served and returns it, or returns null. */
-    @Nullable Resumption next(Function<Key, Type> typeOf) {
+    @Nullable Resumption next() {
         while (!changed.isEmpty()) {
             Key key = changed.getFirst();
-            Set<Client> waiting = byKey.get(key);
-            Type type = waiting == null ? Type.NONE : typeOf.apply(key);
-            if (waiting != null && type != Type.NONE) {
-                for (Client client : waiting) {
-                    Blocked blocked = Objects.requireNonNull(client.blocked);
-                    if (blocked.condition().type() == type) {
-                        remove(client);
-                        return new Resumption(client, blocked, key);
-                    }
-                }
+            Waiters waiters = byKey.get(key);
+            Client client = waiters == null ? null : firstReady(key, waiters);
+            if (client != null) {
+                Blocked blocked = Objects.requireNonNull(client.blocked);
+                remove(client);
+                return new Resumption(client, blocked, key);
             }
             changed.remove(key);
+        }
+        return null;
+    }
+
+    /** If the key cannot be read, the next client runs, and its command reports the failure. */
+    private @Nullable Client firstReady(Key key, Waiters waiters) {
+        Item item = null;
+        Wait.Condition unmet = null;
+        for (Map.Entry<Long, Waiter> entry :
+                waiters.byTicket.tailMap(waiters.uncheckedTicket).entrySet()) {
+            Waiter waiter = entry.getValue();
+            Wait.Condition condition = waiter.condition();
+            waiters.uncheckedTicket = entry.getKey() + 1;
+            try {
+                if (item == null) {
+                    item = lane.keyspace().database(key.database()).peek(key.name());
+                }
+                if (!item.exists() && waiters.metByAbsence == 0) {
+                    return null;
+                }
+                if (!condition.equals(unmet)
+                        && (item.exists() ? condition.isMetBy(item) : condition.isMetByAbsence())) {
+                    return waiter.client();
+                }
+            } catch (RuntimeException _) {
+                return waiter.client();
+            }
+            unmet = condition;
         }
         return null;
     }

@@ -5,11 +5,11 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Wait;
 import dev.logkv.server.executor.Outbox.Dependence;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
@@ -117,10 +117,6 @@ public final class Dispatcher {
         return roundUsedData;
     }
 
-    Type typeOf(Key key) {
-        return keyEvents.typeOf(lane(), key);
-    }
-
     void dispatch(Client client, byte[][] request) {
         Transaction transaction = client.transaction();
         Command command = null;
@@ -156,7 +152,11 @@ public final class Dispatcher {
 
     /** Runs a blocked command again, whose key is ready. */
     void resume(BlockedClients.Resumption next) {
-        runOutermost(next.client(), next.blocked().command(), next.blocked().request(), next.key());
+        runOutermost(
+                next.client(),
+                next.blocked().command(),
+                next.blocked().awaited().request(),
+                next.key());
     }
 
     /**
@@ -246,7 +246,7 @@ public final class Dispatcher {
         long hits = keyspace.hits();
         long misses = keyspace.misses();
         var call = new Call(command, request, client, keyspace, reply, readyKey);
-        Call.Wait wait = null;
+        Wait wait = null;
         commandWrote = false;
         laterReply = null;
         try {
@@ -271,7 +271,7 @@ public final class Dispatcher {
             awaitReply(client, request, laterReply);
         } else if (wait != null) {
             reply.truncate(from);
-            current.blocked().block(client, call, wait);
+            current.blocked().block(client, command, wait);
         } else if (client.gather != null) {
             outbox.endPart(client, client.gather, from);
             client.moveTo(executor.lanes().home(), request);

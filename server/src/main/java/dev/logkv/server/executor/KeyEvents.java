@@ -2,7 +2,6 @@ package dev.logkv.server.executor;
 
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
-import dev.logkv.server.keyspace.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +32,12 @@ final class KeyEvents {
                     lane.blocked().modified(key);
                     executor.tracking().modified(key, expired ? null : origin);
                 }
+                case KeyEvent.Signaled(Key key) -> lane.blocked().modified(key);
                 case KeyEvent.Replaced(int database) -> {
                     executor.watches()
                             .replaced(
                                     key -> key.database() == database && lane.owns(key),
-                                    key -> typeOf(lane, key) != Type.NONE);
+                                    key -> exists(lane, key));
                     lane.blocked().replaced(database);
                     executor.tracking().replaced();
                 }
@@ -49,13 +49,13 @@ final class KeyEvents {
         executor.tracking().afterEvents();
     }
 
-    /** Returns the type of a key without changing anything. A key that cannot be read has none. */
-    Type typeOf(Lane lane, Key key) {
+    /** Returns whether a key exists, without changing anything. An unreadable one does not. */
+    private boolean exists(Lane lane, Key key) {
         try {
-            return lane.keyspace().database(key.database()).typeOf(key.name());
+            return lane.keyspace().database(key.database()).peek(key.name()).exists();
         } catch (RuntimeException e) {
             failures.ofCommand(e);
-            return Type.NONE;
+            return false;
         }
     }
 

@@ -281,7 +281,8 @@ final class Router {
                 ? executor.watches().keysOf(client).isEmpty()
                         && transaction.queue().stream()
                                 .noneMatch(queued -> queued.command().mayWrite())
-                : command.has(Flag.READONLY);
+                // A follower does not see keys change, so it cannot end a wait.
+                : command.has(Flag.READONLY) && !command.has(Flag.BLOCKING);
     }
 
     private boolean onlyFollows() {

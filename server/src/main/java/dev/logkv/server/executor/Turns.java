@@ -98,7 +98,7 @@ final class Turns {
         }
         // After a stop, an element that is popped might not reach its client any more.
         while (blocked.mayResume() && hasRoom() && !lanes.isStopping()) {
-            BlockedClients.Resumption next = blocked.next(dispatcher::typeOf);
+            BlockedClients.Resumption next = blocked.next();
             if (next != null) {
                 resume(next);
             }

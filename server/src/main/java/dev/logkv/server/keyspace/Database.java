@@ -75,10 +75,10 @@ public final class Database {
         return item;
     }
 
-    /** Returns the type of a key without deleting it if it has expired. */
-    public Type typeOf(byte[] name) {
+    /** Looks up a key for reading, without side effects. One that has expired is absent. */
+    public Item peek(byte[] name) {
         Item item = read(name);
-        return item.hasExpired() ? Type.NONE : item.type();
+        return item.hasExpired() ? item.draft() : item;
     }
 
     /**

@@ -139,12 +139,12 @@ public final class Item {
     }
 
     /**
-     * Saves the key and reports an event of its type's class. An empty collection is deleted
-     * instead, which is reported too.
+     * Saves the key and reports an event of its type's class. An empty collection other than a
+     * stream is deleted instead, which is reported too.
      */
     public void save(String event) {
         char eventClass = type.eventClass();
-        boolean empty = size == 0 && type != Type.STRING;
+        boolean empty = size == 0 && type != Type.STRING && type != Type.STREAM;
         if (empty) {
             boolean existed = stored;
             delete();
@@ -163,6 +163,20 @@ public final class Item {
         assert exists();
         database.bucket(Layout.KEYS).put(entryKey, encode());
         modified(true);
+    }
+
+    /**
+     * Writes the entry of a stored key whose deadline is unchanged. This does not count as a change
+     * for {@code WATCH} and client-side caching.
+     */
+    public void saveUnobserved() {
+        assert stored && deadline == storedDeadline;
+        database.bucket(Layout.KEYS).put(entryKey, encode());
+    }
+
+    /** Has the clients that wait for this key check their conditions, as saving it does. */
+    public void signal() {
+        keyspace().events().add(new KeyEvent.Signaled(key()));
     }
 
     /** Deletes the key and its elements. Returns whether it was stored. */
@@ -194,10 +208,13 @@ public final class Item {
 
     /** Replaces this key's value and deadline with copies of those of another key. */
     public void copyFrom(Item source) {
-        if (source.type == Type.HASH || source.type == Type.SET || source.type == Type.ZSET) {
-            int writesPerMember = source.type == Type.HASH ? 1 : 2;
-            keyspace().overlay().expectWrites(source.size * writesPerMember * Write.OVERHEAD_BYTES);
-        }
+        int writesPerMember =
+                switch (source.type) {
+                    case NONE, STRING, LIST -> 0;
+                    case HASH, STREAM -> 1;
+                    case SET, ZSET -> 2;
+                };
+        keyspace().overlay().expectWrites(source.size * writesPerMember * Write.OVERHEAD_BYTES);
         adopt(source);
         if (!source.isInline()) {
             elementBuckets()

@@ -6,6 +6,9 @@ public sealed interface KeyEvent {
     /** A key was created, changed or deleted. */
     record Modified(Key key) implements KeyEvent {}
 
+    /** A change that concerns only the clients that wait for a key, not those that watch it. */
+    record Signaled(Key key) implements KeyEvent {}
+
     /** Any key of a database may have changed. */
     record Replaced(int database) implements KeyEvent {}
 

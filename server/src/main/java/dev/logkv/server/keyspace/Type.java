@@ -8,7 +8,8 @@ public enum Type {
     HASH(2, "hash", 'h'),
     LIST(3, "list", 'l'),
     SET(4, "set", 's'),
-    ZSET(5, "zset", 'z');
+    ZSET(5, "zset", 'z'),
+    STREAM(6, "stream", 't');
 
     private final int code;
     private final String label;

@@ -4,7 +4,23 @@ import java.nio.ByteBuffer;
 
 /** Unsigned LEB128 integers. */
 public final class Varints {
+    /** The length of the longest encoding. */
+    public static final int BYTES_MAX = 10;
+
     private Varints() {}
+
+    /** Returns some values, one after the other. */
+    public static byte[] encode(long... values) {
+        int length = 0;
+        for (long value : values) {
+            length += length(value);
+        }
+        ByteBuffer target = ByteBuffer.allocate(length);
+        for (long value : values) {
+            put(target, value);
+        }
+        return target.array();
+    }
 
     /** Returns the encoded length of a value. */
     public static int length(long value) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -192,6 +193,13 @@ public final class ReplyBuffer {
                     count[0]++;
                 });
         insert(start, () -> header.accept(count[0]));
+    }
+
+    /** Writes an array whose length is not known in advance. The writer returns that length. */
+    public void countedArray(LongSupplier writer) {
+        int start = length;
+        long count = writer.getAsLong();
+        insert(start, () -> array(count));
     }
 
     public int position() {

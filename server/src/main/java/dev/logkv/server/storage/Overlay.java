@@ -161,6 +161,12 @@ public final class Overlay {
         checkFits(size, "the data that the command writes");
     }
 
+    /** Returns whether the outermost savepoint has used half of its limit for writes. */
+    public boolean isHalfFull() {
+        return bytes - savepoints.getFirst().bytes()
+                > Math.min(commitBytesMax, commandBytesMax) / 2;
+    }
+
     /** Records that a command that can add data has written; see {@link Effects#grows}. */
     public void markGrowing() {
         grows = true;

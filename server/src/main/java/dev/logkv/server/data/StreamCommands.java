@@ -1,0 +1,210 @@
+package dev.logkv.server.data;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.type.StreamId;
+import dev.logkv.server.type.StreamNodeLimits;
+import dev.logkv.server.type.StreamTrim;
+import dev.logkv.server.type.StreamValue;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The commands that add, delete and list the entries of streams. */
+public final class StreamCommands {
+
+    private StreamCommands() {}
+
+    public static void declare(CommandTable table, StreamNodeLimits limits) {
+        CommandTable.Declarations group = table.group(Group.STREAM);
+        group.grow(
+                "xadd",
+                -5,
+                "key [NOMKSTREAM] ["
+                        + TrimOptions.SYNTAX
+                        + "] <* | id> field value [field value ...]",
+                call -> add(call, limits));
+        group.read(
+                "xlen", 2, "key", call -> call.reply().integer(call.item(1, Type.STREAM).size()));
+        group.read("xrange", -4, "key start end [COUNT count]", call -> range(call, false));
+        group.read("xrevrange", -4, "key end start [COUNT count]", call -> range(call, true));
+        group.write("xdel", -3, "key id [id ...]", StreamCommands::delete);
+        group.write("xtrim", -4, "key " + TrimOptions.SYNTAX, call -> trim(call, limits));
+        group.write(
+                "xsetid",
+                -3,
+                "key last-id [ENTRIESADDED entries-added] [MAXDELETEDID max-deleted-id]",
+                StreamCommands::setId);
+    }
+
+    /** Writes an array of up to a positive number of the entries in inclusive bounds. */
+    static void writeEntries(
+            ReplyBuffer reply,
+            StreamValue stream,
+            StreamId min,
+            StreamId max,
+            boolean reversed,
+            long countMax) {
+        long[] left = {countMax};
+        reply.countedArray(
+                () ->
+                        stream.forEach(
+                                min,
+                                max,
+                                reversed,
+                                entry -> {
+                                    entry.writeTo(reply);
+                                    return --left[0] > 0;
+                                }));
+    }
+
+    private static void add(Call call, StreamNodeLimits limits) {
+        TrimOptions options = TrimOptions.parse(call, true, limits);
+        int strings = call.count() - options.end() - 1;
+        NewId wanted = strings < 0 ? NewId.ANY : NewId.parse(call.argument(options.end()));
+        if (strings < 2 || strings % 2 != 0) {
+            throw CommandException.wrongArity(call.command().name());
+        }
+        if (wanted.hasSequence() && StreamId.MIN.equals(wanted.id())) {
+            throw new CommandException("ERR The ID specified in XADD must be greater than 0-0");
+        }
+        StreamValue stream = StreamArguments.stream(call, 1);
+        if (!options.creates() && !stream.item().exists()) {
+            call.reply().nil();
+            return;
+        }
+        StreamId id = wanted.after(stream.lastId(), call.now());
+        stream.add(id, call.arguments(options.end() + 1), limits);
+        StreamTrim trim = options.trim();
+        boolean trimmed = trim != null && stream.trim(trim) > 0;
+        stream.item().save("xadd");
+        if (trimmed) {
+            stream.item().notify(Type.STREAM.eventClass(), "xtrim");
+        }
+        call.reply().bulk(id.toString());
+    }
+
+    private static void range(Call call, boolean reversed) {
+        StreamId min = StreamArguments.start(call.argument(reversed ? 3 : 2));
+        StreamId max = StreamArguments.end(call.argument(reversed ? 2 : 3));
+        long count = Long.MAX_VALUE;
+        for (int i = 4; i < call.count(); i += 2) {
+            if (!call.keyword(i).equals("COUNT")) {
+                throw CommandException.syntax();
+            }
+            count = call.integer(i + 1);
+        }
+        StreamValue stream = StreamArguments.stream(call, 1);
+        if (count <= 0 && stream.item().exists()) {
+            call.reply().nilArray();
+        } else {
+            writeEntries(call.reply(), stream, min, max, reversed, count);
+        }
+    }
+
+    private static void delete(Call call) {
+        StreamValue stream = StreamArguments.stream(call, 1);
+        long count = stream.item().exists() ? stream.delete(StreamArguments.ids(call, 2)) : 0;
+        replyRemoved(call, stream, count);
+    }
+
+    private static void trim(Call call, StreamNodeLimits limits) {
+        StreamTrim trim = Objects.requireNonNull(TrimOptions.parse(call, false, limits).trim());
+        StreamValue stream = StreamArguments.stream(call, 1);
+        replyRemoved(call, stream, stream.trim(trim));
+    }
+
+    private static void replyRemoved(Call call, StreamValue stream, long count) {
+        if (count > 0) {
+            stream.item().save(call.command().name());
+        }
+        call.reply().integer(count);
+    }
+
+    private static void setId(Call call) {
+        StreamId last = StreamArguments.id(call.argument(2));
+        long added = -1;
+        StreamId maxDeleted = StreamId.MIN;
+        for (int i = 3; i < call.count(); i += 2) {
+            switch (call.keyword(i)) {
+                case "ENTRIESADDED" -> {
+                    added = call.integer(i + 1);
+                    if (added < 0) {
+                        throw new CommandException("ERR entries_added must be positive");
+                    }
+                }
+                case "MAXDELETEDID" -> {
+                    maxDeleted = StreamArguments.id(call.argument(i + 1));
+                    if (maxDeleted.isAfter(last)) {
+                        throw tooSmall("ID", "provided max_deleted_entry_id");
+                    }
+                }
+                default -> throw CommandException.syntax();
+            }
+        }
+        StreamValue stream = StreamArguments.stream(call, 1);
+        if (!stream.item().exists()) {
+            throw CommandException.noSuchKey();
+        }
+        if (stream.hasEntryAfter(last)) {
+            throw tooSmall("ID", "target stream top item");
+        }
+        if (added >= 0 && added < stream.length()) {
+            throw tooSmall("entries_added", "target stream length");
+        }
+        stream.setCounters(
+                last,
+                added < 0 ? stream.entriesAdded() : added,
+                maxDeleted.equals(StreamId.MIN) ? stream.maxDeletedId() : maxDeleted);
+        stream.item().saveUnobserved();
+        stream.item().notify(Type.STREAM.eventClass(), "xsetid");
+        call.reply().ok();
+    }
+
+    private static CommandException tooSmall(String subject, String bound) {
+        return new CommandException(
+                "ERR The " + subject + " specified in XSETID is smaller than the " + bound);
+    }
+
+    /**
+     * The id argument of {@code XADD}.
+     *
+     * @param id null if the clock gives the milliseconds
+     */
+    private record NewId(@Nullable StreamId id, boolean hasSequence) {
+        static final NewId ANY = new NewId(null, false);
+
+        static NewId parse(byte[] argument) {
+            if (StreamArguments.is(argument, '*')) {
+                return ANY;
+            }
+            int last = argument.length - 1;
+            boolean isOpen = last > 0 && argument[last - 1] == '-' && argument[last] == '*';
+            byte[] complete = isOpen ? argument.clone() : argument;
+            if (isOpen) {
+                complete[last] = '0';
+            }
+            return new NewId(StreamArguments.id(complete), !isOpen);
+        }
+
+        /** Returns the id of the entry that follows an id, whatever the clock has done since. */
+        StreamId after(StreamId last, long now) {
+            if (last.equals(StreamId.MAX)) {
+                throw new CommandException(
+                        "ERR The stream has exhausted the last possible ID, unable to add more items");
+            }
+            StreamId lowest = id == null ? new StreamId(now, 0) : id;
+            if (lowest.isAfter(last)) {
+                return lowest;
+            }
+            if (id == null || (!hasSequence && id.millis() == last.next().millis())) {
+                return last.next();
+            }
+            throw new CommandException(
+                    "ERR The ID specified in XADD is equal or smaller than the target stream top item");
+        }
+    }
+}
