@@ -50,12 +50,20 @@ class CommandFuzzTest {
     /** A small and a large key of each type, by the group of its commands. */
     private static final Map<String, List<String>> KEYS =
             Map.of(
-                    "string", List.of("string", "STRING", "missing"),
-                    "bitmap", List.of("string", "STRING", "missing"),
-                    "list", List.of("list", "LIST", "missing"),
-                    "hash", List.of("hash", "HASH", "missing"),
-                    "set", List.of("set", "SET", "missing"),
-                    "sorted-set", List.of("zset", "ZSET", "set", "missing"));
+                    "string",
+                    List.of("string", "STRING", "missing"),
+                    "bitmap",
+                    List.of("string", "STRING", "missing"),
+                    "list",
+                    List.of("list", "LIST", "missing"),
+                    "hash",
+                    List.of("hash", "HASH", "missing"),
+                    "set",
+                    List.of("set", "SET", "missing"),
+                    "sorted-set",
+                    List.of("zset", "ZSET", "set", "missing"),
+                    "stream",
+                    List.of("stream", "STREAM", "missing"));
 
     private static final List<String> ANY_KEY =
             KEYS.values().stream().flatMap(List::stream).distinct().sorted().toList();
@@ -132,7 +140,7 @@ class CommandFuzzTest {
             client.send(request.toArray());
         }
         client.send(IRREGULAR.contains(name) ? "QUIT" : MARKER).flush();
-        if (name.matches("b[lrz].*")) {
+        if (name.matches("b[lrz].*|xread.*")) {
             unblock(client, id);
         }
         return Stream.generate(client::read)
@@ -203,8 +211,22 @@ class CommandFuzzTest {
                             .collect(Collectors.joining());
             client.sendRaw(creation + numbers + "\r\n");
         }
-        assertThat(Stream.generate(client::read).limit(2 + creations.size()))
+        List<String> streams = streamCreations(keys);
+        streams.forEach(request -> client.sendRaw(request + "\r\n"));
+        assertThat(Stream.generate(client::read).limit(2L + creations.size() + streams.size()))
                 .noneMatch(reply -> reply.startsWith("-"));
+    }
+
+    /** The group and the consumer are named like the commonest ordinary argument. */
+    private static List<String> streamCreations(List<String> keys) {
+        var requests = new ArrayList<String>();
+        for (String key : keys.stream().filter("stream"::equalsIgnoreCase).toList()) {
+            IntStream.rangeClosed(1, key.equals("STREAM") ? 20 : 3)
+                    .forEach(id -> requests.add("XADD " + key + " " + id + " f v"));
+            requests.add("XGROUP CREATE " + key + " 1 0");
+            requests.add("XREADGROUP GROUP 1 1 COUNT 2 STREAMS " + key + " >");
+        }
+        return requests;
     }
 
     private static void collect(Object docs, Map<String, Map<String, Object>> commands) {

@@ -60,23 +60,33 @@ record ReadOptions(
         return new ReadOptions(count, timeoutMillis, groupIndex, noAck, i + 1, rest / 2);
     }
 
-    /** Returns the keys of a request. A group, a consumer or a key may be named STREAMS too. */
+    /** Returns the keys of a request, or fails if it is malformed. */
     static List<byte[]> keysOf(byte[][] request) {
+        int first = indexOf(request, "STREAMS") + 1;
+        int rest = request.length - first;
+        if (first == 0 || rest == 0 || rest % 2 != 0) {
+            throw new CommandException(KeyPositions.INVALID);
+        }
+        return Arrays.asList(request).subList(first, first + rest / 2);
+    }
+
+    /** Returns the index of an option, or -1. A group, a consumer or a key may have its name. */
+    static int indexOf(byte[][] request, String wanted) {
         for (int i = 1; i < request.length; i++) {
             String option = Text.excerpt(request[i]).toUpperCase(Locale.ROOT);
-            int rest = request.length - i - 1;
-            if (option.equals("STREAMS") && rest > 0 && rest % 2 == 0) {
-                return Arrays.asList(request).subList(i + 1, i + 1 + rest / 2);
+            if (option.equals(wanted)) {
+                return i;
             }
-            i +=
-                    switch (option) {
-                        case "NOACK" -> 0;
-                        case "COUNT", "BLOCK" -> 1;
-                        case "GROUP" -> 2;
-                        default -> throw new CommandException(KeyPositions.INVALID);
-                    };
+            switch (option) {
+                case "NOACK" -> {}
+                case "COUNT", "BLOCK" -> i++;
+                case "GROUP" -> i += 2;
+                default -> {
+                    return -1;
+                }
+            }
         }
-        throw new CommandException(KeyPositions.INVALID);
+        return -1;
     }
 
     int idIndex(int stream) {

@@ -1,6 +1,7 @@
 package dev.logkv.server.data;
 
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
@@ -68,6 +69,13 @@ public final class StreamReads {
                         call -> new StreamReads(call, true).run())
                 .with(keys)
                 .with(Flag.BLOCKING);
+    }
+
+    /** Returns whether a request is a read of streams with the option {@code BLOCK}. */
+    public static boolean asksToBlock(Command command, byte[][] request) {
+        return command.group() == Group.STREAM
+                && command.has(Flag.BLOCKING)
+                && ReadOptions.indexOf(request, "BLOCK") > 0;
     }
 
     private void run() {

@@ -6,11 +6,13 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Scope;
+import dev.logkv.server.data.StreamReads;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Interpreter;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -152,6 +154,12 @@ final class ScriptInvocation implements Interpreter.Invocation {
                         : ALLOWED.contains(command.name());
         if (!allowed) {
             throw new CommandException("ERR This Redis command is not allowed from script");
+        }
+        if (StreamReads.asksToBlock(command, request)) {
+            throw new CommandException(
+                    "ERR "
+                            + Text.excerpt(request[0])
+                            + " command is not allowed with BLOCK option from scripts");
         }
         if (readOnly && (command.mayWrite() || command.has(Flag.PUBLISHES))) {
             throw new CommandException(

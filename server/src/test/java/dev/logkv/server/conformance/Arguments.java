@@ -18,7 +18,7 @@ final class Arguments {
     /** Longer than the part of a name that LogKV keeps in the store's keys. */
     private static final String LONG_PREFIX = "p".repeat(505);
 
-    private static final List<String> FAMILIES = words("string hash list set zset");
+    private static final List<String> FAMILIES = words("string hash list set zset stream");
     private static final List<String> ODD_NAMES =
             List.of("", "\0", "\0\0", "a\0", "\377", "\377\377", "\200", "a b\r\n", "{a}b", "*");
     private static final List<String> EDGE_INTEGERS =
@@ -32,6 +32,11 @@ final class Arguments {
                     """
                     inf -inf +inf Infinity -0 0.0 -0.0 .5 5. +1 01 1e3 1E-3 0x10 0x1p-2 0.1 0.2 1e17
                     1e-5 1e22 123456789.123456789 1.7976931348623157e308 -1e308 4.9e-324 1e-310""");
+    private static final List<String> EDGE_IDS =
+            words(
+                    """
+                    0 0 0-0 0-1 - + $ > 1- 1-* 01-+1 18446744073709551615 18446744073709551616
+                    5-18446744073709551615 18446744073709551615-18446744073709551615""");
     private static final List<String> MALFORMED =
             List.of(
                     "",
@@ -69,6 +74,9 @@ final class Arguments {
     private int keyCount;
     private int oddPercent;
     private int memberCount = 1;
+
+    /** The milliseconds of the latest id that was drawn for a new entry of a stream. */
+    private int streamMillis = 1;
 
     Arguments(Random random) {
         this.random = random;
@@ -130,7 +138,7 @@ final class Arguments {
 
     private String draw(String placeholder) {
         return switch (placeholder) {
-            case "string", "hash", "list", "set", "zset" ->
+            case "string", "hash", "list", "set", "zset", "stream" ->
                     key(chance(2) ? pick(FAMILIES) : placeholder);
             case "key" -> key(chance(50) ? pick(FAMILIES) : family);
             case "peer" -> key(chance(5) ? pick(FAMILIES) : family);
@@ -154,8 +162,18 @@ final class Arguments {
             case "seconds" -> chance(10) ? draw("integer") : "" + (FAR_SECONDS + random.nextInt(3));
             case "millis" -> chance(10) ? draw("integer") : FAR_SECONDS + between(498, 502);
             case "timeout" -> chance(20) ? draw("float") : pick(words("0 1 0.01"));
+            case "newid" ->
+                    (streamMillis += random.nextInt(2)) + pick(words("-* -* -* -* -* -0 -1"));
+            case "id" -> chance(3) ? pick(EDGE_IDS) : recentId();
+            case "from" -> chance(50) ? "-" : (chance(30) ? "(" : "") + draw("id");
+            case "to" -> chance(50) ? "+" : (chance(30) ? "(" : "") + draw("id");
+            case "name" ->
+                    pick(words("a a a b STREAMS"))
+                            + (chance(oddPercent) ? LONG_PREFIX.repeat(2) : "");
+            case "undelivered" -> ">";
+            case "idle" -> pick(words("0 0 0 -1 100000000"));
             case "pattern" -> pick(PATTERNS);
-            case "type" -> chance(90) ? pick(FAMILIES) : pick(words("HASH stream none x"));
+            case "type" -> chance(90) ? pick(FAMILIES) : pick(words("HASH none x"));
             case "lookup" -> pick(words("# nosort string* string*x hash*->1 hash0->* hash*-> *"));
             default -> throw new IllegalArgumentException("unknown placeholder " + placeholder);
         };
@@ -191,6 +209,11 @@ final class Arguments {
             return letters(pick(List.of(64, 65, 1000, 8191, 8192, 8193, 16_384, 20_000)), 256);
         }
         return chance(50) ? member() : letters(random.nextInt(12), 26);
+    }
+
+    private String recentId() {
+        int millis = Math.max(0, streamMillis + 1 - random.nextInt(chance(70) ? 12 : 100));
+        return millis + pick(List.of("", "-0", "-0", "-1"));
     }
 
     private String junk() {

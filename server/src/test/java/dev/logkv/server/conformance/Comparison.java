@@ -82,7 +82,8 @@ final class Comparison implements AutoCloseable {
                                 Request.of("LRANGE", key, "0", "-1"),
                                 Request.of("SMEMBERS", key),
                                 Request.of("ZRANGE", key, "0", "-1", "WITHSCORES"),
-                                Request.of("ZSCAN", key, "0")));
+                                Request.of("ZSCAN", key, "0"),
+                                Request.of("XINFO", "STREAM", key, "FULL", "COUNT", "0")));
             }
         }
     }
@@ -106,7 +107,7 @@ final class Comparison implements AutoCloseable {
         if (!Oracle.isError(expected.reply())) {
             String name = request.name();
             succeeded.add(
-                    (name.equals("OBJECT") || name.equals("MEMORY")
+                    (name.matches("OBJECT|MEMORY|XGROUP|XINFO")
                                     ? name + "|" + request.word(1)
                                     : name)
                             .toLowerCase(Locale.ROOT));

@@ -31,6 +31,10 @@ final class Oracle {
             case "SORT" -> !(sortsWithTies(request) && request.has("STORE"));
             // Redis negates the rank without checking for overflow.
             case "LPOS" -> !request.has(Long.toString(Long.MIN_VALUE));
+            // Redis allocates memory for as many ids as the count allows.
+            case "XAUTOCLAIM" ->
+                    IntStream.range(6, request.words().size())
+                            .allMatch(i -> request.integer(i) < 1 << 20);
             case "BLMPOP", "BZMPOP" -> isPlainTimeout(request.word(1));
             case "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX" ->
                     isPlainTimeout(request.words().getLast());
@@ -99,6 +103,7 @@ final class Oracle {
                     sameShape && isSample(request, logkv, probe);
             case "TTL" -> sameShape && areClose(redis, logkv, SKEW_SECONDS_MAX);
             case "PTTL" -> sameShape && areClose(redis, logkv, 1000 * SKEW_SECONDS_MAX);
+            case "XINFO", "XPENDING" -> sameShape && agreeButForTimes(redis, logkv);
             case "OBJECT", "MEMORY" -> sameShape; // the values describe internals
             case "SORT", "SORT_RO" ->
                     sortsInAnyOrder(request, probe)
@@ -140,6 +145,33 @@ final class Oracle {
     private static boolean agreeOnScan(Request request, Object redis, Object logkv, int width) {
         return !request.word(request.name().equals("SCAN") ? 1 : 2).equals("0")
                 || sorted(redis, width).stream().distinct().toList().equals(sorted(logkv, width));
+    }
+
+    /** Compares reports on streams, except for times and the sizes of Redis's radix tree. */
+    private static boolean agreeButForTimes(Object redis, Object logkv) {
+        if (!(redis instanceof Aggregate(_, List<Object> expected))
+                || !(logkv instanceof Aggregate(_, List<Object> actual))) {
+            return redis.equals(logkv);
+        }
+        // Of the arrays that start with an id, only a pending entry has more than two elements.
+        boolean isPending =
+                expected.size() > 2 && expected.getFirst().toString().matches("\\d+-\\d+");
+        for (int i = 0; i < expected.size(); i++) {
+            String field = i % 2 == 1 ? expected.get(i - 1).toString() : "";
+            boolean isTime =
+                    isPending
+                            ? i == expected.size() - 2
+                            : field.equals("idle") || field.equals("seen-time");
+            boolean agrees =
+                    isTime
+                            ? areClose(expected.get(i), actual.get(i), 1000 * SKEW_SECONDS_MAX)
+                            : field.startsWith("radix-tree-")
+                                    || agreeButForTimes(expected.get(i), actual.get(i));
+            if (!agrees) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isSample(Request request, Object sample, Object population) {

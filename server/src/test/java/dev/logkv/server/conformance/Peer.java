@@ -22,6 +22,9 @@ final class Peer implements AutoCloseable {
         subscriber = new RespClient(address);
         assertThat(client.list("HELLO", protocol)).containsSequence("proto", ":" + protocol);
         assertThat(client.run("CONFIG SET notify-keyspace-events KEAn")).isEqualTo("+OK");
+        // The servers count a node's bytes differently, but its entries alike.
+        assertThat(client.run("CONFIG SET stream-node-max-entries 3 stream-node-max-bytes 0"))
+                .isEqualTo("+OK");
         assertThat(subscriber.list("PSUBSCRIBE", "__key*")).endsWith(":1");
     }
 

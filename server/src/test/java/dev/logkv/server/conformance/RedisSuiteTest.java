@@ -21,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
 class RedisSuiteTest {
     private static final String UNITS =
-            "type/string,type/incr,expire,keyspace,scan,multi,protocol,quit,pubsub,type/hash,type/set,type/zset,type/list";
+            "type/string,type/incr,expire,keyspace,scan,multi,protocol,quit,pubsub,type/hash,type/set,type/zset,type/list,type/stream,type/stream-cgroups";
     private static final double PASSED_PERCENT_MIN = 97;
 
     /**
      * A test that LogKV does not pass.
      *
-     * @param leftOut whether it needs streams, scripts or DUMP, and so does not count
+     * @param leftOut whether it needs scripts or DUMP, and so does not count
      */
     private record Failure(String unit, String test, boolean leftOut) {}
 

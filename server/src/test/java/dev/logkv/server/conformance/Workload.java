@@ -111,13 +111,17 @@ final class Workload {
                     request = arguments.mutate();
                 }
             }
-            if (isSafe(request) && Oracle.covers(request)) {
+            if ((inTransaction || !request.has("BLOCK"))
+                    && isSafe(request)
+                    && Oracle.covers(request)) {
                 return request;
             }
         }
     }
 
-    /** Excludes deadlines that pass during the run, and huge strings and replies. */
+    /**
+     * Excludes ids from the clock, times that pass during the run, and huge strings and replies.
+     */
     private static boolean isSafe(Request request) {
         long second = request.integer(2);
         return switch (request.name()) {
@@ -125,8 +129,15 @@ final class Workload {
             case "SETBIT" -> second < 1 << 20 || second >= 1L << 32;
             case "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER" ->
                     second > -1000 || second == Long.MIN_VALUE;
-            default -> durations(request).stream().allMatch(d -> d <= 0 || d >= DURATION_MIN);
+            case "XADD" -> !request.has("*");
+            case "XCLAIM", "XAUTOCLAIM", "XPENDING" -> isSettled(request.integer(4));
+            default -> durations(request).stream().allMatch(Workload::isSettled);
         };
+    }
+
+    /** Returns whether a duration is over at once, or not before the run ends. */
+    private static boolean isSettled(long duration) {
+        return duration <= 0 || duration >= DURATION_MIN;
     }
 
     private static List<Long> durations(Request request) {
