@@ -43,6 +43,7 @@
         <module>server</module>
         <module>cluster</module>
         <module>cluster-tests</module>
+        <module>lua</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>
         <module>integrations/jcache</module>
@@ -72,6 +73,7 @@
         <jedis.version>8.0.2</jedis.version>
         <lettuce.version>7.9.0.RELEASE</lettuce.version>
         <netty.version>4.2.21.Final</netty.version>
+        <lua.version>1.0.0</lua.version>
         <ratis.version>3.3.0</ratis.version>
         <!-- The version that Ratis uses. -->
         <slf4j.version>2.0.18</slf4j.version>
@@ -149,6 +151,11 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-cluster</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-lua</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -9,7 +9,8 @@ state=$root/cli/target
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
 # The module path and the sources to watch are derived from this list. lz4 is for compressed tables.
 jars='engine/target/logkv.jar lz4/target/logkv-lz4.jar integrations/micrometer/target/logkv-micrometer.jar
-    server/target/logkv-server.jar cluster/target/logkv-cluster.jar cli/target/logkv-cli.jar'
+    server/target/logkv-server.jar cluster/target/logkv-cluster.jar lua/target/logkv-lua.jar
+    cli/target/logkv-cli.jar'
 
 lib=$state/lib              # third-party libraries
 stamp=$state/launcher.stamp # has the start time of the last successful build

@@ -53,6 +53,11 @@
                 <artifactId>logkv-cluster</artifactId>
                 <version>${project.version}</version>
             </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-lua</artifactId>
+                <version>${project.version}</version>
+            </dependency>
         </dependencies>
     </dependencyManagement>
 

@@ -50,6 +50,12 @@
             <version>${slf4j.version}</version>
             <scope>runtime</scope>
         </dependency>
+        <!-- For scripts only. -->
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-lua</artifactId>
+            <scope>runtime</scope>
+        </dependency>
         <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>

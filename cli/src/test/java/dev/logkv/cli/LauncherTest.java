@@ -40,6 +40,9 @@ class LauncherTest {
                     "cli/target/lib/ratis-server-3.jar",
                     "cli/target/lib/slf4j-api-2.jar");
 
+    private static final List<String> SCRIPT_JARS =
+            List.of("lua/target/logkv-lua.jar", "cli/target/lib/infinispan-lua51-platform-1.jar");
+
     private Path checkout;
 
     @BeforeEach
@@ -54,7 +57,8 @@ class LauncherTest {
         for (String jar : JARS) {
             create(checkout.resolve(jar), "");
         }
-        for (String jar : Stream.concat(LIBRARIES.stream(), NODE_JARS.stream()).toList()) {
+        for (String jar :
+                Stream.of(LIBRARIES, NODE_JARS, SCRIPT_JARS).flatMap(List::stream).toList()) {
             create(checkout.resolve(jar), "");
         }
         create(checkout.resolve("cli/target/launcher.stamp"), "");
@@ -110,6 +114,20 @@ class LauncherTest {
             assertThat(arguments).as(command).doesNotContain(unsafe, "-cp");
             assertThat(modulePath(arguments)).doesNotContainAnyElementsOf(NODE_JARS);
         }
+    }
+
+    @Test
+    void luaAndNativeAccess_areOnlyForScripts() throws Exception {
+        String access = "--enable-native-access=ALL-UNNAMED";
+        List<String> with = run(Map.of(), "serve", "--scripts", "d");
+        List<String> without = run(Map.of(), "serve", "d");
+
+        assertThat(with).contains(access);
+        assertThat(entries(with, "-cp")).containsExactlyInAnyOrderElementsOf(SCRIPT_JARS);
+        assertThat(without).doesNotContain(access, "-cp");
+        assertThat(modulePath(with))
+                .isEqualTo(modulePath(without))
+                .doesNotContainAnyElementsOf(SCRIPT_JARS);
     }
 
     private String[] words(String command) {

@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.logkv</groupId>
+        <artifactId>logkv-parent</artifactId>
+        <version>${revision}</version>
+    </parent>
+
+    <artifactId>logkv-lua</artifactId>
+    <name>LogKV scripts</name>
+    <description>Runs the Lua scripts of a LogKV server.</description>
+
+    <properties>
+        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
+    </properties>
+
+    <!-- No module descriptor: the native libraries are resources of a jar that is not a module. -->
+    <dependencies>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-server</artifactId>
+        </dependency>
+        <!-- luajava's build of Lua 5.1.5, with the read-only tables that Redis's sandbox needs. -->
+        <dependency>
+            <groupId>org.infinispan</groupId>
+            <artifactId>infinispan-lua51-platform</artifactId>
+            <version>${lua.version}</version>
+            <classifier>natives-desktop</classifier>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+</project>

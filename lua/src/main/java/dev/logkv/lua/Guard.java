@@ -1,0 +1,225 @@
+package dev.logkv.lua;
+
+import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.ScriptException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandles;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the time and memory limits of a run, and aborts it.
+ *
+ * <p>An abort installs {@code lua_error} as the hook for every instruction, call and return, so the
+ * script cannot make another step. A watchdog thread does that at the deadline, which Lua allows:
+ * {@code lua_sethook} is made for signal handlers. It repeats it until the run ends, because the
+ * script's thread may overwrite the hook at the same time.
+ *
+ * <p>Lua 5.1 cannot collect garbage when an allocation fails. So a full collection is run whenever
+ * half of the remaining memory has been used.
+ */
+final class Guard implements AutoCloseable {
+    /** Java code compares the heap with the limit after allocating this much. */
+    private static final int CHECK_BYTES = 64 << 10;
+
+    /** A run that leaves the heap larger by this much is followed by a full collection. */
+    private static final int GARBAGE_BYTES_MAX = 8 << 20;
+
+    private static final long WATCH_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Far beyond any real limit, and safe to add to. */
+    private static final long UNLIMITED = Long.MAX_VALUE / 4;
+
+    private final long main;
+    private final Interpreter.Limits limits;
+    private final long timeNanos;
+    private final long memoryBytes;
+    private final MemorySegment defaultAllocator;
+    private final long limitedAllocator;
+    private final long collectingHook;
+    private final Thread watchdog;
+
+    private volatile @Nullable Throwable failure;
+
+    // Written under this object's lock, by the script's thread.
+    private long running; // the Lua thread that executes, or 0 between runs
+    private long deadline;
+
+    private long startBytes;
+    private long ceilingBytes = UNLIMITED;
+    private long collectAtBytes = UNLIMITED;
+    private long uncheckedBytes;
+
+    Guard(long main, Interpreter.Limits limits, Arena arena) {
+        this.main = main;
+        this.limits = limits;
+        timeNanos = Math.min(TimeUnit.NANOSECONDS.convert(limits.time()), UNLIMITED);
+        memoryBytes = Math.min(limits.memoryBytes(), UNLIMITED);
+        defaultAllocator = MemorySegment.ofAddress(Native.call(Api.GETALLOCF, main, 0));
+        limitedAllocator = Native.callback(MethodHandles.lookup(), this, "allocate", 4, arena);
+        collectingHook = Native.callback(MethodHandles.lookup(), this, "onCollect", 1, arena);
+        watchdog = Thread.ofPlatform().name("logkv-script-watchdog").daemon().start(this::watch);
+    }
+
+    /** Starts a run, or a compilation. */
+    synchronized void start() {
+        startBytes = usedBytes();
+        ceilingBytes = startBytes + memoryBytes;
+        collectAtBytes = startBytes + memoryBytes / 2;
+        deadline = System.nanoTime() + timeNanos;
+        running = main;
+    }
+
+    /** Ends a run, whose values are no longer referenced. */
+    void finish() {
+        boolean aborted;
+        synchronized (this) {
+            running = 0;
+            aborted = failure != null;
+            failure = null;
+        }
+        clearHook(main);
+        ceilingBytes = UNLIMITED;
+        collectAtBytes = UNLIMITED;
+        if (aborted || usedBytes() - startBytes > GARBAGE_BYTES_MAX) {
+            // Each collection only halves Lua's string table and concatenation buffer.
+            long before;
+            do {
+                before = usedBytes();
+                collect();
+            } while (before - usedBytes() > CHECK_BYTES);
+        }
+    }
+
+    /** Records which Lua thread executes from now on. */
+    synchronized void switchTo(long thread) {
+        running = thread;
+    }
+
+    /** Installs the allocator for Lua code. */
+    void enterLua() {
+        Native.call(Api.SETALLOCF, main, limitedAllocator, 0);
+    }
+
+    /** Installs the allocator for Java code, which must not fail. */
+    void enterJava() {
+        Native.call(Api.SETALLOCF, main, defaultAllocator.address(), 0);
+    }
+
+    /** Ends the run with a failure, unless it already has one. */
+    synchronized void abort(Throwable cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+        int always = Api.ON_CALL | Api.ON_RETURN | Api.ON_COUNT;
+        Native.call(Api.SETHOOK, running, Api.ERROR.address(), always, 1);
+    }
+
+    /** Throws the failure of an aborted run. Long loops in Java call this. */
+    void check() {
+        Throwable cause = failure;
+        if (cause != null) {
+            throw Native.unchecked(cause);
+        }
+    }
+
+    /** Accounts for memory that Java code is about to allocate in Lua's heap. */
+    void charge(long bytes) {
+        uncheckedBytes += bytes;
+        if (uncheckedBytes < CHECK_BYTES) {
+            return;
+        }
+        uncheckedBytes = 0;
+        check();
+        if (usedBytes() + bytes > collectAtBytes) {
+            collect();
+            if (usedBytes() + bytes > ceilingBytes) {
+                throw outOfMemory();
+            }
+        }
+    }
+
+    /** Returns an empty buffer for a string that Java code builds for Lua. */
+    Output newOutput() {
+        return new Output(memoryBytes, this::outOfMemory);
+    }
+
+    ScriptException outOfMemory() {
+        return exceeded("memory limit of " + limits.memoryBytes() + " bytes (--script-memory)");
+    }
+
+    static ScriptException exceeded(String limit) {
+        return new ScriptException("ERR Script exceeded the " + limit + " and had no effects");
+    }
+
+    long usedBytes() {
+        long kilobytes = (int) Native.call(Api.GC, main, Api.GC_KILOBYTES);
+        return (kilobytes << 10) + (int) Native.call(Api.GC, main, Api.GC_REMAINDER);
+    }
+
+    void collect() {
+        Native.enter(Api.GC, main, Api.GC_COLLECT, 0, 0);
+        long live = usedBytes();
+        long step = Math.max((ceilingBytes - live) / 2, memoryBytes / 32);
+        collectAtBytes = Math.min(live + step, ceilingBytes);
+    }
+
+    static void clearHook(long thread) {
+        Native.call(Api.SETHOOK, thread, 0, 0, 0);
+    }
+
+    @Override
+    public void close() {
+        watchdog.interrupt();
+    }
+
+    /** A {@code lua_Alloc}. It refuses to grow the heap beyond the limit, or after an abort. */
+    long allocate(long context, long block, long oldBytes, long newBytes) {
+        try {
+            if (newBytes > oldBytes) {
+                check();
+                long total = usedBytes() + newBytes - oldBytes;
+                if (total > ceilingBytes) {
+                    throw outOfMemory();
+                } else if (total > collectAtBytes) {
+                    Native.call(Api.SETHOOK, running, collectingHook, Api.ON_COUNT, 1);
+                }
+            }
+            return Native.call(defaultAllocator, context, block, oldBytes, newBytes);
+        } catch (Throwable e) {
+            abort(e);
+            return 0;
+        }
+    }
+
+    /** A {@code lua_Hook} that collects garbage between two instructions. */
+    long onCollect(long thread) {
+        try {
+            enterJava();
+            clearHook(thread);
+            collect();
+            check();
+        } catch (Throwable e) {
+            abort(e);
+        }
+        enterLua();
+        return 0;
+    }
+
+    private synchronized void watch() {
+        try {
+            while (true) {
+                // A run that starts during the wait has its deadline after the end of the wait.
+                long left = running == 0 ? timeNanos : deadline - System.nanoTime();
+                if (running != 0 && left <= 0) {
+                    long millis = limits.time().toMillis();
+                    abort(exceeded("time limit of " + millis + " ms (--script-time)"));
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, WATCH_NANOS_MIN));
+            }
+        } catch (InterruptedException _) {
+            // closed
+        }
+    }
+}

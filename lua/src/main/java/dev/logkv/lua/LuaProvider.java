@@ -1,0 +1,16 @@
+package dev.logkv.lua;
+
+import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.InterpreterProvider;
+
+/** Provides the Lua interpreter to the server, through {@link java.util.ServiceLoader}. */
+public final class LuaProvider implements InterpreterProvider {
+    /** Creates the provider. */
+    public LuaProvider() {}
+
+    @Override
+    public Interpreter create(Interpreter.Limits limits) {
+        NativeLibrary.load(); // before a class initializer can wrap the failure
+        return new LuaInterpreter(limits);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.logkv.lua;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.SymbolLookup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Loads Lua's shared library from the class path, once per process. */
+final class NativeLibrary {
+    private static @Nullable SymbolLookup symbols;
+
+    private NativeLibrary() {}
+
+    /**
+     * Returns the library's symbols.
+     *
+     * @throws IllegalStateException if it cannot be loaded
+     */
+    static synchronized SymbolLookup load() {
+        if (symbols == null) {
+            String name = fileName(System.getProperty("os.name"), System.getProperty("os.arch"));
+            symbols = load(name, Path.of(System.getProperty("java.io.tmpdir")));
+        }
+        return symbols;
+    }
+
+    /** Returns the name of the library for a platform. */
+    static String fileName(String system, String architecture) {
+        String suffix = system.equals("Linux") ? ".so" : system.startsWith("Mac") ? ".dylib" : null;
+        String processor =
+                switch (architecture) {
+                    case "amd64", "x86_64" -> "64";
+                    case "aarch64" -> "arm64";
+                    default -> null;
+                };
+        if (suffix == null || processor == null) {
+            throw new IllegalStateException(
+                    "scripts need Linux or macOS on x86-64 or AArch64; there is no Lua library for "
+                            + system
+                            + " on "
+                            + architecture);
+        }
+        return "liblua51" + processor + suffix;
+    }
+
+    /** Loads a copy of a resource. The copy is deleted at once; its mapping stays valid. */
+    static SymbolLookup load(String name, Path directory) {
+        try (InputStream content = NativeLibrary.class.getResourceAsStream("/" + name)) {
+            if (content == null) {
+                throw new IllegalStateException(
+                        "the Lua library "
+                                + name
+                                + " is not on the class path; add the jar"
+                                + " org.infinispan:infinispan-lua51-platform:natives-desktop");
+            }
+            Path copy = Files.createTempFile(directory, "logkv-", name);
+            try {
+                Files.write(copy, content.readAllBytes());
+                return open(copy, directory);
+            } finally {
+                Files.delete(copy);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "cannot unpack the Lua library into "
+                            + directory
+                            + " ("
+                            + e
+                            + "); choose another directory with -Djava.io.tmpdir",
+                    e);
+        }
+    }
+
+    @SuppressWarnings("restricted") // the purpose of this module
+    private static SymbolLookup open(Path library, Path directory) {
+        try {
+            return SymbolLookup.libraryLookup(library, Arena.global());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalStateException(
+                    "cannot load the Lua library from "
+                            + directory
+                            + "; if that is mounted noexec, choose another directory with"
+                            + " -Djava.io.tmpdir. On Linux, the library needs glibc and libstdc++",
+                    e);
+        } catch (IllegalCallerException e) {
+            throw new IllegalStateException(
+                    "scripts need the JVM option --enable-native-access=ALL-UNNAMED", e);
+        }
+    }
+}

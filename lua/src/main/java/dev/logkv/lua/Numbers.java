@@ -1,0 +1,92 @@
+package dev.logkv.lua;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_DOUBLE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+
+/** Conversions of numbers with the results of C, which Redis's scripts depend on. */
+@SuppressWarnings("restricted") // the purpose of this module
+final class Numbers {
+    private static final MemorySegment STRTOD = Native.libc("strtod");
+    private static final MemorySegment FORMAT = Arena.global().allocateFrom("%.*g");
+    private static final MethodHandle SNPRINTF =
+            Linker.nativeLinker()
+                    .downcallHandle(
+                            Native.libc("snprintf"),
+                            FunctionDescriptor.of(
+                                    JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, JAVA_INT, JAVA_DOUBLE),
+                            Linker.Option.firstVariadicArg(3),
+                            Linker.Option.critical(true));
+
+    /** The significant digits that identify any double. */
+    static final int EXACT_DIGITS = 17;
+
+    /** A number, and the length of its text; 0 if there is none. */
+    record Parsed(double value, long length) {}
+
+    private Numbers() {}
+
+    /** Casts as x86-64 does, where NaN and values out of range give the smallest integer. */
+    static long truncate(double value) {
+        return value < 0x1p63 ? (long) value : Long.MIN_VALUE;
+    }
+
+    /** Formats as {@code %.*g}, with at most {@link #EXACT_DIGITS} digits. */
+    static String format(double value, int digits) {
+        long integer = (long) value;
+        if (Double.compare((double) integer, value) == 0) {
+            String text = Long.toString(integer);
+            if (text.length() <= digits) {
+                return text;
+            }
+        }
+        byte[] text = new byte[32];
+        try {
+            MemorySegment target = MemorySegment.ofArray(text);
+            int length =
+                    (int) SNPRINTF.invokeExact(target, target.byteSize(), FORMAT, digits, value);
+            return new String(text, 0, length, ISO_8859_1);
+        } catch (Throwable e) {
+            throw Native.unchecked(e);
+        }
+    }
+
+    /** Parses the start of a C string as {@code strtod} does. */
+    static Parsed parse(long address) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment end = arena.allocate(JAVA_LONG);
+            double value = Native.callForDouble(STRTOD, address, end.address());
+            return new Parsed(value, end.get(JAVA_LONG, 0) - address);
+        }
+    }
+
+    /** Reads an unsigned integer. Of more than eight bytes, the low ones count. */
+    static long readInteger(MemorySegment source, long offset, int byteCount, boolean isBigEndian) {
+        long value = 0;
+        for (int i = 0; i < byteCount; i++) {
+            long position = offset + (isBigEndian ? i : byteCount - 1 - i);
+            value = value << 8 | (source.get(JAVA_BYTE, position) & 0xff);
+        }
+        return value;
+    }
+
+    /** Interprets the low bytes of an integer as two's complement. */
+    static long signed(long value, int byteCount) {
+        int unused = Math.max(0, Long.SIZE - 8 * byteCount);
+        return value << unused >> unused;
+    }
+
+    static double unsigned(long value) {
+        // The lowest bit is kept for rounding.
+        return value >= 0 ? (double) value : 2 * (double) (value >>> 1 | (value & 1));
+    }
+}

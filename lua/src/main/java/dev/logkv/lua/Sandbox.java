@@ -1,0 +1,160 @@
+package dev.logkv.lua;
+
+import dev.logkv.server.spi.Interpreter;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The globals that scripts see. All tables among them are read-only, and the libraries' settings
+ * last for one run, so that a script cannot affect a later one.
+ */
+final class Sandbox {
+    /** What is kept of Lua's standard globals. The libraries below add theirs. */
+    private static final Set<String> STANDARD_GLOBALS =
+            Set.of(
+                    """
+                    _G _VERSION assert coroutine error gcinfo getmetatable ipairs math next pairs \
+                    rawequal rawget rawset select setmetatable string table tonumber tostring \
+                    type unpack"""
+                            .split(" "));
+
+    private static final List<MemorySegment> INPUT_NAMES =
+            List.of(Arena.global().allocateFrom("ARGV"), Arena.global().allocateFrom("KEYS"));
+
+    private final Machine machine;
+    private final Stack lua;
+    private final RedisLibrary redis;
+    private final JsonLibrary json;
+    private final RandomLibrary random = new RandomLibrary();
+
+    Sandbox(Machine machine, Interpreter.Limits limits) {
+        this.machine = machine;
+        lua = machine.main();
+        redis = new RedisLibrary(limits);
+        json = new JsonLibrary(machine);
+        openStandardLibraries();
+
+        lua.pushCopy(Api.GLOBALS);
+        removeOtherGlobals();
+        BaseLibrary.define(machine);
+        extend("coroutine", CoroutineLibrary::define);
+        extend("string", StringLibrary::define);
+        extend("math", random::define);
+        extend("redis", redis::define);
+        extend("cjson", _ -> json.define());
+        extend("cmsgpack", MessagePackLibrary::define);
+        extend("struct", StructLibrary::define);
+        extend("bit", BitLibrary::define);
+
+        lua.pushTable(0, 1);
+        machine.define("__index", Sandbox::missingGlobal);
+        Native.call(Api.SETMETATABLE, lua.state(), -2);
+        leave();
+        freeze(new HashSet<>());
+        lua.push("");
+        freeze(new HashSet<>());
+    }
+
+    /** Prepares a run. */
+    void enter(Interpreter.Invocation invocation) {
+        redis.reset(invocation);
+        json.reset();
+        random.reset();
+        pushList(invocation.keys());
+        pushList(invocation.arguments());
+        setInput();
+    }
+
+    /** Drops the references to a run's values. It allocates nothing, so it cannot fail. */
+    void leave() {
+        redis.reset(null);
+        lua.push(false);
+        lua.push(false);
+        setInput();
+    }
+
+    /** Returns whether the script has called {@code redis.setresp(3)}. */
+    boolean usesResp3() {
+        return redis.usesResp3();
+    }
+
+    private void pushList(List<byte[]> values) {
+        lua.pushTable(values.size(), 0);
+        for (int i = 0; i < values.size(); i++) {
+            lua.push(values.get(i));
+            lua.setElement(i + 1);
+        }
+    }
+
+    /** Pops {@code KEYS} and {@code ARGV}. */
+    private void setInput() {
+        setReadOnly(Api.GLOBALS, false);
+        for (MemorySegment name : INPUT_NAMES) {
+            Native.call(Api.SETFIELD, lua.state(), Api.GLOBALS, name.address());
+        }
+        setReadOnly(Api.GLOBALS, true);
+    }
+
+    private void openStandardLibraries() {
+        for (String name : List.of("base", "table", "string", "math")) {
+            Native.call(Api.PUSHCCLOSURE, lua.state(), Native.lua("luaopen_" + name).address(), 0);
+            if ((int) Native.enter(Api.PCALL, lua.state(), 0, 0, 0) != Api.OK) {
+                throw new IllegalStateException("cannot open Lua's library " + name);
+            }
+        }
+    }
+
+    private void removeOtherGlobals() {
+        List<String> names = new ArrayList<>();
+        for (lua.pushNil(); lua.next(); lua.pop(1)) {
+            names.add(lua.toText(-2));
+        }
+        names.removeAll(STANDARD_GLOBALS);
+        for (String name : names) {
+            lua.pushNil();
+            lua.setField(name);
+        }
+    }
+
+    /** Runs a definition with a library's table on top, creating that if necessary. */
+    private void extend(String name, Consumer<Machine> definition) {
+        if (lua.getField(name) == Type.NIL) {
+            lua.pop(1);
+            lua.pushTable(0, 0);
+        }
+        definition.accept(machine);
+        lua.setField(name);
+    }
+
+    /** Pops a value, and makes all tables that are reachable from it read-only. */
+    private void freeze(Set<Long> visited) {
+        lua.reserve(3);
+        boolean isTable = lua.type(-1) == Type.TABLE;
+        if (!isTable || visited.add(lua.toPointer(-1))) {
+            if (isTable) {
+                setReadOnly(-1, true);
+                for (lua.pushNil(); lua.next(); ) {
+                    freeze(visited);
+                }
+            }
+            if ((int) Native.call(Api.GETMETATABLE, lua.state(), -1) != 0) {
+                freeze(visited);
+            }
+        }
+        lua.pop(1);
+    }
+
+    private void setReadOnly(int table, boolean isReadOnly) {
+        Native.call(Api.ENABLEREADONLYTABLE, lua.state(), table, isReadOnly ? 1 : 0);
+    }
+
+    private static int missingGlobal(Stack lua) {
+        throw new LuaError(
+                "Script attempted to access nonexistent global variable '" + lua.toText(2) + "'");
+    }
+}
