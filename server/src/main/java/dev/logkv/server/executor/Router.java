@@ -5,6 +5,7 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.command.Scope;
+import dev.logkv.server.data.StreamReads;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Cluster;
@@ -160,7 +161,11 @@ final class Router {
             Lane current, Client client, Command command, byte[][] request, int slot) {
         int shard = shardOf(slot);
         Lane lane = executor.lanes().ofShard(shard);
-        if (current.equals(lane) && (!current.isFollower() || allowsStaleRead(client, command))) {
+        // A follower does not see keys change, so it could not end a wait.
+        if (current.equals(lane)
+                && (!current.isFollower()
+                        || (allowsStaleRead(client, command)
+                                && !StreamReads.asksToBlock(command, request)))) {
             client.slot = slot;
             return true;
         }
@@ -281,8 +286,7 @@ final class Router {
                 ? executor.watches().keysOf(client).isEmpty()
                         && transaction.queue().stream()
                                 .noneMatch(queued -> queued.command().mayWrite())
-                // A follower does not see keys change, so it cannot end a wait.
-                : command.has(Flag.READONLY) && !command.has(Flag.BLOCKING);
+                : command.has(Flag.READONLY);
     }
 
     private boolean onlyFollows() {

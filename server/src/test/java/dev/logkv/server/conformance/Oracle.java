@@ -86,7 +86,11 @@ final class Oracle {
             return true;
         }
         if (isError(redis) || isError(logkv)) {
-            return false;
+            // Redis echoes a name up to its first zero byte, and LogKV up to 128 bytes of it.
+            return Stream.of(redis, logkv)
+                            .allMatch(reply -> reply.toString().startsWith("-NOGROUP "))
+                    && request.words().stream()
+                            .anyMatch(word -> word.length() > 128 || word.contains("\0"));
         }
         if (request.name().matches("B?Z.*") && hasNegativeZero(redis, logkv, probe)) {
             return agree(request, unsigned(redis), unsigned(logkv), unsigned(probe));

@@ -136,7 +136,7 @@ class RedisDifferentialTest {
         }
     }
 
-    /** Returns the commands in a reply to COMMAND that read or write Redis keys. */
+    /** Returns the commands in a reply to COMMAND that themselves read or write Redis keys. */
     private static List<String> dataCommands(Object reply) {
         return ((Aggregate) reply)
                 .elements().stream()
@@ -146,7 +146,7 @@ class RedisDifferentialTest {
                                         row.get(2).toString().matches(".*\\+(readonly|write).*")
                                                 ? Stream.of(row.getFirst().toString())
                                                 : dataCommands(row.getLast()).stream())
-                        .filter(name -> !name.startsWith("kv."))
+                        .filter(name -> !name.startsWith("kv.") && !name.startsWith("eval"))
                         .toList();
     }
 }

@@ -41,6 +41,22 @@ class RoutingTest {
     }
 
     @Test
+    void streamRead_isRoutedByItsKeys_andWaitsOnlyOnALeader() {
+        node.run("XGROUP CREATE b g $ MKSTREAM");
+        RespClient reader = node.send("XREADGROUP GROUP g a BLOCK 0 STREAMS b >");
+        node.awaitWaiting(1);
+        node.run("XADD b 1 f v");
+        assertThat(reader.read()).isEqualTo("[[b, [[1-0, [f, v]]]]]");
+        node.expect("XREAD STREAMS a b 0 0", CROSSSLOT);
+
+        node.cluster().setLeader(0, OTHER);
+        node.run("READONLY");
+        node.expect("XREAD STREAMS b 0", "[[b, [[1-0, [f, v]]]]]");
+        node.expect("XREAD BLOCK 0 STREAMS b $", MOVED_B);
+        node.expect("XREADGROUP GROUP g a STREAMS b >", MOVED_B);
+    }
+
+    @Test
     void request_forAnotherLeader_isRedirected() {
         node.cluster().setLeader(0, OTHER);
 

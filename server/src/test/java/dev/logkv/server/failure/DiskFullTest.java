@@ -79,6 +79,19 @@ class DiskFullTest extends StoreFailureSuite {
         assertThat(store.stats().refusedWrites()).as("writes that reached the store").isZero();
     }
 
+    @Test
+    void stream_thatFillsTheDisk_canBeDrainedByAGroup() {
+        assertReply("XGROUP CREATE s g $ MKSTREAM").isEqualTo("+OK");
+        int count = fill(i -> new Object[] {"XADD", "s", i + 1, "f", value(20_000)});
+        for (int id = 1; id <= count; id++) {
+            assertReply("XREADGROUP GROUP g c COUNT 1 STREAMS s >")
+                    .startsWith("[[s, [[" + id + "-0");
+            assertReply("XACK s g " + id).isEqualTo(":1");
+            assertReply(id % 2 == 0 ? "XDEL s " + id : "XTRIM s MINID " + (id + 1)).isEqualTo(":1");
+        }
+        assertWritesResume();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"RENAME", "RENAMENX"})
     void rename_toLongNamesOnAFullDisk_leavesTheReserveToDeletes(String command) {

@@ -160,7 +160,7 @@ class LayoutTest {
                 .toList();
     }
 
-    private static LogKVServer start(Path store, long millis) {
+    static LogKVServer start(Path store, long millis) {
         return LogKVServer.start(
                 store,
                 ServerOptions.builder().port(0).clock(() -> Instant.ofEpochMilli(millis)).build());
