@@ -131,7 +131,10 @@ public final class StreamClaims {
         claimFrom(StreamArguments.group(call, 1), from, count);
     }
 
-    /** Writes the cursor to continue with, the claimed entries, and the ids of deleted ones. */
+    /**
+     * Writes the cursor to continue with, the claimed entries, and the ids of deleted ones. It
+     * stops before the write limit.
+     */
     private void claimFrom(StreamGroup group, StreamId from, long countMax) {
         var deleted = new ArrayList<StreamId>();
         long[] attempts = {countMax * ATTEMPTS_PER_ENTRY};
@@ -143,7 +146,10 @@ public final class StreamClaims {
                         StreamId.MAX,
                         false,
                         old -> {
-                            if (attempts[0]-- == 0 || claimed + deleted.size() == countMax) {
+                            long done = claimed + deleted.size();
+                            if (attempts[0]-- == 0
+                                    || done == countMax
+                                    || (done > 0 && call.keyspace().overlay().isHalfFull())) {
                                 cursor[0] = old.id();
                                 return false;
                             }

@@ -121,6 +121,9 @@ class StreamGroupsTest {
             reads++;
         }
         assertThat(reads).as("reads that stopped before the limit").isGreaterThan(3);
+        assertThat(server.run("XAUTOCLAIM s all b 0 0 COUNT 9000 JUSTID"))
+                .doesNotStartWith("[0-0")
+                .endsWith("-0], []]");
         server.expect("XCLAIM s mixed b 0 7000 JUSTID", "[7000-0]");
 
         expect(
