@@ -1,6 +1,8 @@
 package dev.logkv.server;
 
+import dev.logkv.server.acl.Classification;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.control.AclCommands;
 import dev.logkv.server.control.ClientCommands;
 import dev.logkv.server.control.ClientListCommands;
 import dev.logkv.server.control.ClusterCommands;
@@ -52,6 +54,7 @@ final class Commands {
         ConfigCommands.declare(executor, node, nodeLimits);
         InfoCommand.declare(executor, node);
         ServerCommands.declare(executor);
+        AclCommands.declare(executor);
         ClusterCommands.declare(executor);
 
         DatabaseCommands.declare(table);
@@ -81,5 +84,7 @@ final class Commands {
         ScriptCommands.declare(executor);
         PubSubCommands.declare(executor);
         BucketCommands.declare(table);
+
+        Classification.declare(table);
     }
 }

@@ -103,7 +103,7 @@ public final class LogKVServer implements AutoCloseable {
                                 loop,
                                 options.clock(),
                                 options.limits(),
-                                options.password()));
+                                options.users()));
     }
 
     /**
@@ -115,7 +115,11 @@ public final class LogKVServer implements AutoCloseable {
                 httpAddress == null
                         ? null
                         : new HttpPort(
-                                httpAddress, options.tls(), options.httpAccess(), store, executor);
+                                httpAddress,
+                                options.tls(),
+                                options.httpAccess(executor),
+                                store,
+                                executor);
         http = port;
         ScriptOptions scripts = options.scripts();
         if (scripts != null) {
@@ -214,7 +218,7 @@ public final class LogKVServer implements AutoCloseable {
                                     loop,
                                     options.clock(),
                                     options.limits(),
-                                    options.password()));
+                                    options.users()));
         } catch (RuntimeException | Error e) {
             try (cluster) {
                 throw e;

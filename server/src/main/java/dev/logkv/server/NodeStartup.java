@@ -200,7 +200,7 @@ final class NodeStartup {
                     "a node cannot join itself; give the address of a member, not " + member);
         }
         try (var client =
-                new BlockingClient(member, options.passwordText(), clientTls(), REPLY_TIMEOUT)) {
+                new BlockingClient(member, options.joinLogin(), clientTls(), REPLY_TIMEOUT)) {
             return Objects.toString(client.call("CLUSTER", "RAFTADDRESS"));
         } catch (ErrorReply e) {
             throw new IllegalStateException("cannot join: " + e.getMessage() + advice(e), e);
@@ -208,8 +208,11 @@ final class NodeStartup {
     }
 
     private static String advice(ErrorReply refusal) {
+        if (refusal.code().equals("NOPERM")) {
+            return "; the user that joins needs +cluster|raftaddress";
+        }
         return refusal.isAboutPassword()
-                ? "; all nodes need the same password"
+                ? "; all nodes need the same password, or give a user and password for joining"
                 : "; it must be a node of a LogKV cluster";
     }
 

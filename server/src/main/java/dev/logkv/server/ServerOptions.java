@@ -2,9 +2,12 @@ package dev.logkv.server;
 
 import dev.logkv.Durability;
 import dev.logkv.Options;
+import dev.logkv.server.acl.AclFile;
+import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.client.Login;
+import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Limits;
-import dev.logkv.server.executor.Password;
 import dev.logkv.server.http.Access;
 import dev.logkv.server.net.PemFile;
 import dev.logkv.server.net.Tls;
@@ -13,7 +16,6 @@ import dev.logkv.server.spi.InterpreterProvider;
 import dev.logkv.server.spi.NodeSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,6 +45,8 @@ public final class ServerOptions {
     private final @Nullable Tls tls;
     private final boolean sync;
     private final @Nullable String password;
+    private final @Nullable Path aclFile;
+    private final @Nullable Login joinLogin;
     private final int clientsMax;
     private final long memoryBytes;
     private final long roundNanosMax;
@@ -58,6 +62,8 @@ public final class ServerOptions {
         tls = builder.tls;
         sync = builder.sync;
         password = builder.password;
+        aclFile = builder.aclFile;
+        joinLogin = builder.joinLogin;
         clientsMax = builder.clientsMax;
         memoryBytes = builder.memoryBytes;
         roundNanosMax = builder.roundNanosMax;
@@ -86,6 +92,8 @@ public final class ServerOptions {
         tls = other.tls;
         sync = other.sync;
         password = other.password;
+        aclFile = other.aclFile;
+        joinLogin = other.joinLogin;
         clientsMax = other.clientsMax;
         memoryBytes = other.memoryBytes;
         roundNanosMax = other.roundNanosMax;
@@ -96,15 +104,7 @@ public final class ServerOptions {
     }
 
     private void check() {
-        if (bind != null
-                && !bind.isLoopbackAddress()
-                && password == null
-                && (tls == null || !tls.isMutual())) {
-            throw new IllegalArgumentException(
-                    "listening on "
-                            + bind.getHostAddress()
-                            + " requires a password or mutual TLS, because other machines can reach it");
-        }
+        var _ = users().read();
         if (httpPort != null && httpPort != 0 && httpPort == address().getPort()) {
             throw new IllegalArgumentException(
                     "the HTTP port and the Redis port are both " + httpPort + "; they must differ");
@@ -171,8 +171,8 @@ public final class ServerOptions {
         return httpPort == null ? null : new InetSocketAddress(address().getAddress(), httpPort);
     }
 
-    Access httpAccess() {
-        return new Access(httpHosts, password());
+    Access httpAccess(Executor executor) {
+        return new Access(httpHosts, executor);
     }
 
     @Nullable Tls tls() {
@@ -183,13 +183,16 @@ public final class ServerOptions {
         return sync ? Durability.SYNC : Durability.BUFFERED;
     }
 
-    @Nullable Password password() {
-        return password == null ? null : new Password(password.getBytes(StandardCharsets.UTF_8));
+    UserSource users() {
+        boolean isExposed =
+                !address().getAddress().isLoopbackAddress() && (tls == null || !tls.isMutual());
+        return new UserSource(
+                aclFile, password, isExposed ? address().getAddress().getHostAddress() : null);
     }
 
-    /** Returns the password for a node that joins, and so is a client of a member. */
-    @Nullable String passwordText() {
-        return password;
+    /** Returns the login of a node that joins, and so is a client of a member. */
+    @Nullable Login joinLogin() {
+        return joinLogin != null ? joinLogin : Login.of(null, password);
     }
 
     Limits limits() {
@@ -209,6 +212,8 @@ public final class ServerOptions {
         private @Nullable Tls tls;
         private boolean sync;
         private @Nullable String password;
+        private @Nullable Path aclFile;
+        private @Nullable Login joinLogin;
         private int clientsMax = 16_384;
         private long memoryBytes = Runtime.getRuntime().maxMemory();
         private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
@@ -247,7 +252,7 @@ public final class ServerOptions {
 
         /**
          * Opens a read-only HTTP port with the pages {@code /metrics} and {@code /health}. It uses
-         * the same password and TLS as the Redis port.
+         * the same users and TLS as the Redis port.
          *
          * @param port 0 chooses a free one, which {@link LogKVServer#httpAddress} returns
          */
@@ -308,6 +313,22 @@ public final class ServerOptions {
                 throw new IllegalArgumentException("the password is empty");
             }
             this.password = password;
+            return this;
+        }
+
+        /**
+         * Takes the users and their permissions from a file in Redis's ACL syntax. It is checked
+         * now, and read at the server's start and by {@code ACL LOAD}.
+         *
+         * <p>A {@linkplain #password password} adds an unrestricted user {@code default}, which the
+         * file must then not define. If neither does, that user is off.
+         *
+         * @throws IllegalArgumentException with the line, if the file is malformed
+         * @throws UncheckedIOException if it cannot be read
+         */
+        public Builder aclFile(Path file) {
+            var _ = AclFile.read(file);
+            aclFile = file;
             return this;
         }
 
@@ -391,6 +412,15 @@ public final class ServerOptions {
             return this;
         }
 
+        /**
+         * Sets the user as which a node {@linkplain #join joins}, instead of the default user with
+         * this node's password. The member must allow it {@code CLUSTER RAFTADDRESS}.
+         */
+        public Builder joinAs(String user, String password) {
+            joinLogin = new Login(Objects.requireNonNull(user), Objects.requireNonNull(password));
+            return this;
+        }
+
         /** Sets the port for other nodes. The default is the {@link #port} plus 10,000. */
         public Builder raftPort(int port) {
             raftPort = (int) checked("raftPort", port, 1, PORT_MAX);
@@ -451,7 +481,8 @@ public final class ServerOptions {
          * Returns the options.
          *
          * @throws IllegalArgumentException if other machines could connect without authentication,
-         *     the two ports are the same, or a node is to both found and join a cluster
+         *     both a password and the ACL file define the default user, the two ports are the same,
+         *     or a node is to both found and join a cluster
          */
         public ServerOptions build() {
             return new ServerOptions(this);

@@ -26,6 +26,7 @@ class LayerRuleTest {
                     "keyspace",
                     "type",
                     "command",
+                    "acl",
                     "data",
                     "executor",
                     "control",

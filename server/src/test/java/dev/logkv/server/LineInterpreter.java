@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Stands in for Lua. Each line of a script is a command, and the script's reply is that of its last
- * one. {@code REPEAT} starts the script again, and {@code ABORT} exceeds a limit.
+ * one. {@code REPEAT} starts the script again, and {@code ABORT} exceeds a limit. {@code MAY} asks
+ * whether a command is allowed.
  */
 final class LineInterpreter implements Interpreter {
     private final AtomicInteger compiled = new AtomicInteger();
@@ -59,7 +60,11 @@ final class LineInterpreter implements Interpreter {
                 case "REPEAT" -> next = 0;
                 default -> {
                     ByteBuffer reply =
-                            invocation.call(Session.encode(line.split(" ")), invocation.isResp3());
+                            line.startsWith("MAY ")
+                                    ? invocation.mayCall(
+                                            Session.encode(line.substring(4).split(" ")))
+                                    : invocation.call(
+                                            Session.encode(line.split(" ")), invocation.isResp3());
                     last = new byte[reply.remaining()];
                     reply.get(last);
                 }

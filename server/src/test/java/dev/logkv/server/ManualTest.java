@@ -110,7 +110,8 @@ class ManualTest {
         ServerOptions options = ServerOptions.defaults();
         try (var cluster = new FakeCluster(1);
                 ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor()) {
-            var executor = new Executor(cluster, loop, options.clock(), options.limits(), null);
+            var executor =
+                    new Executor(cluster, loop, options.clock(), options.limits(), options.users());
             Commands.declare(executor, new Node(null, options.durability(), options::address));
             return executor.commands().all();
         }

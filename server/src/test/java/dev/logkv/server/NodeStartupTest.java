@@ -9,6 +9,8 @@ import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.testing.AclFiles;
+import dev.logkv.server.testing.FakeCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -155,6 +157,23 @@ class NodeStartupTest {
         joinFails(options, UncheckedIOException.class, "cannot reach 127.0.0.1:");
         joinFails(
                 options.join("127.0.0.1", 1), IllegalArgumentException.class, "cannot join itself");
+    }
+
+    @Test
+    void join_asANamedUser_needsItsPasswordAndPermission() {
+        recorded = new NodeAddress("127.0.0.1", 1, 9);
+        Path users = AclFiles.write(temp, "user a on #(pw) +cluster|raftaddress\nuser b on #(pw)");
+        ServerOptions.Builder options = ServerOptions.builder().aclFile(users);
+        try (var member = LogKVServer.start(new FakeCluster(1), options.port(0).build())) {
+            options.port(1).join("127.0.0.1", member.address().getPort());
+
+            joinFails(options, IllegalStateException.class, "give a user and password");
+            joinFails(options.joinAs("a", "x"), IllegalStateException.class, "WRONGPASS");
+            joinFails(
+                    options.joinAs("b", "pw"), IllegalStateException.class, "+cluster|raftaddress");
+            open(options.joinAs("a", "pw"));
+            assertThat(((NodeSettings.Join) opened.start()).member().get()).matches(".+:\\d+");
+        }
     }
 
     private void joinFails(ServerOptions.Builder options, Class<?> type, String reason) {

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.executor.Executor;
+import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
 import dev.logkv.server.testing.TestServer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the server's part in scripts. The module {@code lua} tests the language. */
 @Timeout(60)
@@ -34,6 +37,25 @@ class ScriptExecutionTest {
 
     private String eval(String script) {
         return server.client().call("EVAL", script, 0);
+    }
+
+    @Test
+    void script_ofARestrictedUser_isCheckedInItsKeysAndCalls(@TempDir Path temp) {
+        Path users = AclFiles.write(temp, "user default on nopass +@all -del ~own %R~shared");
+        server.restart(options -> enable(options.aclFile(users)));
+        String denied = "-ERR The user executing the script can't ";
+
+        assertThat(server.run("EVAL PING 1 shared")).startsWith("-NOPERM");
+        server.expect("EVAL_RO PING 2 own shared", "+PONG");
+        assertThat(eval("SET own 1")).isEqualTo("+OK");
+        assertThat(eval("DEL own")).isEqualTo(denied + "run this command or subcommand");
+        assertThat(eval("SET shared 1")).startsWith(denied + "access at least one of the keys");
+        assertThat(eval("KV.GET b k")).startsWith(denied + "access at least one of the buckets");
+        assertThat(eval("PUBLISH c m")).startsWith(denied + "publish to the channel");
+        assertThat(eval("MAY GET shared")).isEqualTo(":1");
+        assertThat(eval("MAY GET other")).isEqualTo(":0");
+        assertThat(server.run("ACL LOG 1")).contains("reason, channel, context, lua, object, c,");
+        server.expect("MGET own shared", "[1, nil]");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.logkv.server.client.BlockingClient;
 import dev.logkv.server.client.ClientTls;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.ErrorReply;
+import dev.logkv.server.client.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -40,10 +41,11 @@ final class ClusterConnection implements AutoCloseable {
     /** Checks the arguments and reads the files that they name. The first call connects. */
     static ClusterConnection of(ServerArguments given) throws IOException {
         Endpoint first = Endpoint.parse(given.address);
-        String password = PasswordSource.read(given.passwordFile, given.streams());
+        Login login =
+                Login.of(given.user, PasswordSource.read(given.passwordFile, given.streams()));
         ClientTls tls = tls(given);
         return new ClusterConnection(
-                first, node -> new BlockingClient(node, password, tls, REPLY_TIMEOUT));
+                first, node -> new BlockingClient(node, login, tls, REPLY_TIMEOUT));
     }
 
     private static @Nullable ClientTls tls(ServerArguments given) throws IOException {
@@ -77,7 +79,10 @@ final class ClusterConnection implements AutoCloseable {
 
     private static String advice(ErrorReply refusal) {
         if (refusal.isAboutPassword()) {
-            return "; check --password-file and " + PasswordSource.VARIABLE;
+            return "; check --password-file, --user and " + PasswordSource.VARIABLE;
+        }
+        if (refusal.code().equals("NOPERM")) {
+            return "; give a --user that may run it";
         }
         return refusal.code().equals("ERR") ? "; --server must be a node of a LogKV cluster" : "";
     }

@@ -21,10 +21,16 @@ final class ServerArguments {
     String address = "127.0.0.1:6379";
 
     @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "User in the nodes' ACL files. Default: default.")
+    @Nullable String user;
+
+    @Option(
             names = "--password-file",
             paramLabel = "FILE",
             description =
-                    "File with the nodes' password. Default: the environment variable"
+                    "File with the user's password. Default: the environment variable"
                             + " LOGKV_PASSWORD, or no password.")
     @Nullable Path passwordFile;
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives problems with certificate and key files the exit code of bad input. */
+/** Gives problems with certificate, key and ACL files the exit code of bad input. */
 public final class PemFiles {
 
     private PemFiles() {}

@@ -33,6 +33,18 @@ final class NodeArguments {
     @Nullable String member;
 
     @Option(
+            names = "--join-user",
+            paramLabel = "NAME",
+            description = "Join as this user of the member's ACL file. Default: default.")
+    @Nullable String joinUser;
+
+    @Option(
+            names = "--join-password-file",
+            paramLabel = "FILE",
+            description = "Join with the password in this file instead of this node's own.")
+    @Nullable Path joinPasswordFile;
+
+    @Option(
             names = "--cluster-recover",
             paramLabel = "ID",
             description =

@@ -1,6 +1,8 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.cli.option.PemFiles;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.client.Endpoint;
@@ -27,6 +29,7 @@ final class NodeOptions {
             NodeArguments given,
             @Nullable InetAddress bind,
             boolean isMember,
+            Streams streams,
             ServerOptions.Builder options)
             throws IOException {
         checkStart(given, isMember);
@@ -39,6 +42,18 @@ final class NodeOptions {
         if (given.member != null) {
             Endpoint member = Endpoint.parse(given.member);
             options.join(member.host(), member.port());
+        }
+        if (given.joinUser != null || given.joinPasswordFile != null) {
+            if (given.member == null) {
+                throw CommandFailure.usage("--join-user and --join-password-file need --join");
+            }
+            if (!isMember) { // the file may be gone once it has served its purpose
+                options.joinAs(
+                        Objects.requireNonNullElse(given.joinUser, "default"),
+                        given.joinPasswordFile == null
+                                ? ""
+                                : PasswordSource.ofFile(given.joinPasswordFile, streams));
+            }
         }
         if (given.lostCluster != null) {
             options.clusterRecover(given.lostCluster);

@@ -22,8 +22,8 @@ final class ServeArguments {
             paramLabel = "ADDRESS",
             description =
                     "Address to listen on; 0.0.0.0 for all. Any but a loopback address needs a"
-                            + " password or --tls-ca. Default: 127.0.0.1, or the advertised"
-                            + " host of a node.")
+                            + " password for every user, or --tls-ca. Default: 127.0.0.1, or the"
+                            + " advertised host of a node.")
     @Nullable String bind;
 
     @Option(
@@ -41,6 +41,14 @@ final class ServeArguments {
                     "Require the password in this file, which has one line of UTF-8. Default: the"
                             + " environment variable LOGKV_PASSWORD, or no password.")
     @Nullable Path passwordFile;
+
+    @Option(
+            names = "--acl-file",
+            paramLabel = "FILE",
+            description =
+                    "Take users and their permissions from this file, in Redis's ACL syntax with"
+                            + " hashed passwords. ACL LOAD reads it again.")
+    @Nullable Path aclFile;
 
     @Option(
             names = "--tls-cert",
@@ -69,7 +77,7 @@ final class ServeArguments {
             paramLabel = "PORT",
             description =
                     "Serve /metrics for Prometheus and /health on this port, with the same"
-                            + " address, password and TLS. Default: no HTTP.")
+                            + " address, users and TLS. Default: no HTTP.")
     @Nullable Integer httpPort;
 
     @Option(

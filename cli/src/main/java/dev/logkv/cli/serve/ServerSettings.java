@@ -43,9 +43,10 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         if (bind != null
                 && !bind.isLoopbackAddress()
                 && password == null
+                && given.aclFile == null
                 && given.authorities == null) {
             throw CommandFailure.usage(
-                    "other machines can reach %s, so clients must authenticate: give --password-file, set %s, or require client certificates with --tls-ca"
+                    "other machines can reach %s, so clients must authenticate: give --password-file or --acl-file, set %s, or require client certificates with --tls-ca"
                             .formatted(given.bind, PasswordSource.VARIABLE));
         }
         int clientsMax = clientsMax(given.clientsMax, descriptorsMax(), warnings);
@@ -60,6 +61,10 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         if (password != null) {
             options.password(password);
         }
+        Path aclFile = given.aclFile;
+        if (aclFile != null) {
+            PemFiles.read(() -> options.aclFile(aclFile), aclFile);
+        }
         addTls(given, options);
         if (given.httpPort != null) {
             options.httpPort(NumberOption.checkedPort("--http-port", given.httpPort, 0));
@@ -68,10 +73,11 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             throw CommandFailure.usage("--http-host needs --http-port");
         }
         addScripts(given.scripts, options);
-        NodeOptions.add(given.node, bind, isMember, options);
+        NodeOptions.add(given.node, bind, isMember, streams, options);
         String protection =
                 (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
-                        + (password != null ? ", password" : ", no password")
+                        + (password != null ? ", password" : aclFile == null ? ", no password" : "")
+                        + (aclFile != null ? ", ACL file" : "")
                         + (given.scripts.enabled ? ", scripts" : "");
         return new ServerSettings(
                 options.build(),

@@ -114,6 +114,18 @@ class StatusTest {
     }
 
     @Test
+    void user_isSent_andItsMissingPermissionIsExplained() throws IOException {
+        node.answers(_ -> "+OK");
+        node.reports("-NOPERM no permissions");
+
+        Cli.Result result =
+                run("--user", "ops", "--password-file", Files.writeString(temp.resolve("p"), "pw"));
+
+        assertThat(node.requests).containsExactly("AUTH ops pw");
+        assertThat(result.err()).contains("NOPERM", "give a --user that may run it");
+    }
+
+    @Test
     void server_thatIsNoNode_exitsWith4() throws IOException {
         node.reports("-ERR This instance has cluster support disabled", "cluster id=1");
 

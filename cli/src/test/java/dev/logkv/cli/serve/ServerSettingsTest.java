@@ -80,6 +80,21 @@ class ServerSettingsTest {
     }
 
     @Test
+    void aclFile_isChecked_andCountsAsAuthentication() throws IOException {
+        String hashed = aclFile("user a on #" + "0".repeat(64));
+        assertThat(settings("--bind", "0.0.0.0", "--acl-file", hashed).protection())
+                .isEqualTo("no TLS, ACL file");
+
+        String clear = aclFile("\nuser a on >x");
+        fails(() -> settings("--acl-file", clear), ExitCodes.BAD_INPUT, "line 2: rule 2");
+        fails(() -> settings("--join-user", "a"), ExitCodes.USAGE, "need --join");
+    }
+
+    private String aclFile(String text) throws IOException {
+        return file(text.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    @Test
     void arguments_thatAreWrong_nameTheirOption() throws IOException {
         String empty = file(new byte[0]).toString();
         String missing = temp.resolve("missing").toString();

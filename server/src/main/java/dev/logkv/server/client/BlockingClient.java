@@ -44,7 +44,7 @@ public final class BlockingClient implements AutoCloseable {
      * @param timeout the longest wait for a reply
      */
     public BlockingClient(
-            Endpoint server, @Nullable String password, @Nullable ClientTls tls, Duration timeout) {
+            Endpoint server, @Nullable Login login, @Nullable ClientTls tls, Duration timeout) {
         this.server = server;
         isPlain = tls == null;
         try {
@@ -57,9 +57,9 @@ public final class BlockingClient implements AutoCloseable {
         } catch (IOException e) {
             throw failure(e);
         }
-        if (password != null) {
+        if (login != null) {
             try {
-                call("AUTH", password);
+                call(login.command());
             } catch (ErrorReply e) {
                 close();
                 throw e;

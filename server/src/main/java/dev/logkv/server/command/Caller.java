@@ -11,4 +11,10 @@ public interface Caller {
 
     /** Returns the slot with which {@code SCAN} continues after the current shard; 0 if none. */
     int nextScanSlot();
+
+    /** Returns whether a request may read keys that it does not name. */
+    boolean mayReadAllKeys(Command command, byte[][] request);
+
+    /** Returns whether its user has any permission on a bucket. */
+    boolean maySeeBucket(byte[] name);
 }

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A row of the {@link CommandTable}. It is immutable once the table is complete. */
 public final class Command {
@@ -21,6 +23,8 @@ public final class Command {
     private final EnumSet<Flag> flags = EnumSet.noneOf(Flag.class);
     private final Map<String, Command> subcommands = new LinkedHashMap<>();
     private KeyPositions keys = KeyPositions.NONE;
+    private Set<Category> subjects;
+    private Permission.@Nullable ByKey permissions;
 
     Command(
             int index,
@@ -37,6 +41,7 @@ public final class Command {
         this.group = group;
         this.scope = scope;
         this.handler = handler;
+        subjects = Category.of(group);
     }
 
     /** Declares flags. */
@@ -49,6 +54,16 @@ public final class Command {
     public Command with(KeyPositions positions) {
         keys = positions;
         return this;
+    }
+
+    /** Declares the categories that take the place of its group's. */
+    public void about(Category... categories) {
+        subjects = Set.of(categories);
+    }
+
+    /** Declares the permissions that it needs on its keys. */
+    public void needs(Permission.ByKey byKey) {
+        permissions = byKey;
     }
 
     /** Returns the position in {@link CommandTable#all}. */
@@ -95,6 +110,34 @@ public final class Command {
 
     public boolean runsScript() {
         return group == Group.SCRIPTING && scope == Scope.KEY;
+    }
+
+    /** Returns the categories by which ACL rules name it. */
+    public Set<Category> categories() {
+        var categories = EnumSet.of(has(Flag.FAST) ? Category.FAST : Category.SLOW);
+        categories.addAll(subjects);
+        // A script's own calls are checked, so it counts neither as a read nor as a write.
+        if (group != Group.SCRIPTING && (has(Flag.READONLY) || has(Flag.WRITE))) {
+            categories.add(has(Flag.WRITE) ? Category.WRITE : Category.READ);
+        }
+        if (has(Flag.BLOCKING)) {
+            categories.add(Category.BLOCKING);
+        }
+        if (has(Flag.ADMIN)) {
+            categories.add(Category.ADMIN);
+        }
+        if (has(Flag.DANGEROUS)) {
+            categories.add(Category.DANGEROUS);
+        }
+        return categories;
+    }
+
+    /** Returns the permission that a request needs on one of its {@linkplain #keys keys}. */
+    public Permission permission(byte[][] request, int index) {
+        if (permissions != null) {
+            return permissions.of(request, index);
+        }
+        return has(Flag.READONLY) ? Permission.READ : Permission.READ_WRITE;
     }
 
     public boolean changesSubscriptions() {

@@ -22,6 +22,12 @@ public enum Flag {
     WHILE_SUBSCRIBED,
     /** It needs a socket, because it changes how or when replies are sent. */
     NETWORK_ONLY,
+    /** It takes constant or logarithmic time. */
+    FAST,
+    /** It is for operators. */
+    ADMIN,
+    /** It can stall the server, delete much data, or tell about other clients. */
+    DANGEROUS,
     /** Its arguments may contain a password, and must not be recorded. */
     SECRET
 }

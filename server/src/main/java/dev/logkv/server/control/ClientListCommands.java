@@ -1,21 +1,18 @@
 package dev.logkv.server.control;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
-import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Client;
+import dev.logkv.server.executor.ClientDescription;
 import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.PubSub;
-import dev.logkv.server.executor.Tracker;
-import dev.logkv.server.executor.Transaction;
 import dev.logkv.server.executor.Transport;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -100,7 +97,7 @@ public final class ClientListCommands {
                                                 Long.MAX_VALUE,
                                                 "ERR client-id should be greater than 0"));
                         case "TYPE" -> ofType(call, i + 1);
-                        case "USER" -> ofUser(Text.excerpt(value));
+                        case "USER" -> ofUser(value);
                         case "ADDR" -> withAddress(value, Transport::remoteAddress);
                         case "LADDR" -> withAddress(value, Transport::localAddress);
                         case "SKIPME" ->
@@ -128,11 +125,12 @@ public final class ClientListCommands {
         };
     }
 
-    private static Predicate<Client> ofUser(String user) {
-        if (!user.equals("default")) {
-            throw new CommandException("ERR No such user '" + user + "'");
+    private Predicate<Client> ofUser(byte[] name) {
+        User user = executor.acl().users().find(name);
+        if (user == null) {
+            throw new CommandException("ERR No such user '" + Text.excerpt(name) + "'");
         }
-        return _ -> true;
+        return client -> client.userName().equals(user.name());
     }
 
     private static Predicate<Client> withAddress(byte[] address, Function<Transport, String> end) {
@@ -143,59 +141,10 @@ public final class ClientListCommands {
     private void describe(Call call, List<Client> clients) {
         var text = new StringBuilder();
         for (Client client : clients) {
-            String line = describe(client, call.now());
+            String line = ClientDescription.of(executor, client, call.now());
             call.reserve(line.length());
-            text.append(line);
+            text.append(line).append('\n');
         }
         call.reply().verbatim(text.toString());
-    }
-
-    /** Parsers expect all of Redis's fields, so those of buffers that do not exist here are 0. */
-    private String describe(Client client, long now) {
-        PubSub pubSub = executor.pubSub();
-        Transaction transaction = client.transaction();
-        Command command = client.lastCommand();
-        return String.format(
-                Locale.ROOT,
-                "id=%d addr=%s laddr=%s fd=-1 name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d"
-                        + " qbuf=%d qbuf-free=0 argv-mem=0 multi-mem=%d rbs=0 rbp=0 obl=0 oll=0 omem=%d tot-mem=%d"
-                        + " events=%s cmd=%s user=default redir=%d resp=%d lib-name=%s lib-ver=%s\n",
-                client.id(),
-                client.transport().remoteAddress(),
-                client.transport().localAddress(),
-                Text.of(client.name()),
-                Math.max(0, now - client.connectedMillis()) / 1000,
-                Math.max(0, now - client.activeMillis()) / 1000,
-                flags(client, now),
-                client.database(),
-                pubSub.channels().countOf(client),
-                pubSub.patterns().countOf(client),
-                pubSub.shardChannels().countOf(client),
-                transaction == null ? -1 : transaction.queue().size(),
-                client.queuedBytes(),
-                transaction == null ? 0 : transaction.bytes(),
-                client.unreadBytes(),
-                client.retainedBytes() + client.unreadBytes(),
-                client.unreadBytes() > 0 ? "rw" : "r",
-                command == null ? "NULL" : command.name(),
-                TrackingCommands.redirectOf(client),
-                client.isResp3() ? 3 : 2,
-                Text.of(client.libraryName()),
-                Text.of(client.libraryVersion()));
-    }
-
-    private String flags(Client client, long now) {
-        Tracker tracker = client.tracker();
-        String flags =
-                (executor.pubSub().isSubscribed(client) ? "P" : "")
-                        + (client.transaction() != null ? "x" : "")
-                        + (client.isWaiting() ? "b" : "")
-                        + (tracker != null ? "t" : "")
-                        + (tracker != null && tracker.isRedirectBroken() ? "R" : "")
-                        + (tracker != null && tracker.mode() == Tracker.Mode.BCAST ? "B" : "")
-                        + (executor.watches().isDirty(client, now) ? "d" : "")
-                        + (client.isReadOnly() ? "r" : "")
-                        + (client.isNoEvict() ? "e" : "");
-        return flags.isEmpty() ? "N" : flags;
     }
 }

@@ -23,7 +23,9 @@ final class CommandDescriptions {
         reply.integer(keys.first());
         reply.integer(keys.last());
         reply.integer(keys.step());
-        writeSet(reply, categories(command));
+        writeSet(
+                reply,
+                command.categories().stream().map(category -> "@" + category.label()).toList());
         reply.set(0); // tips
         writeKeySpecifications(reply, command);
         if (command.subcommands().isEmpty()) {
@@ -64,22 +66,6 @@ final class CommandDescriptions {
                         : List.of("RO", "access"));
     }
 
-    /** Returns the categories by which Redis's ACLs group commands. */
-    static List<String> categories(Command command) {
-        var categories = new ArrayList<String>();
-        switch (command.group()) {
-            case GENERIC -> categories.add("@keyspace");
-            case SORTED_SET -> categories.add("@sortedset");
-            case TRANSACTIONS -> categories.add("@transaction");
-            case SERVER, BUCKET -> {}
-            default -> categories.add("@" + label(command.group()));
-        }
-        addIf(categories, command.has(Flag.READONLY), "@read");
-        addIf(categories, command.has(Flag.WRITE), "@write");
-        addIf(categories, command.has(Flag.BLOCKING), "@blocking");
-        return categories;
-    }
-
     /** Returns the name of a constant as Redis spells it, such as {@code sorted-set}. */
     static String label(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -90,8 +76,10 @@ final class CommandDescriptions {
         addIf(flags, command.has(Flag.WRITE), "write");
         addIf(flags, command.has(Flag.READONLY), "readonly");
         addIf(flags, command.has(Flag.GROWS), "denyoom");
+        addIf(flags, command.has(Flag.ADMIN), "admin");
         addIf(flags, command.group() == Group.PUBSUB, "pubsub");
         addIf(flags, command.has(Flag.BLOCKING), "blocking");
+        addIf(flags, command.has(Flag.FAST), "fast");
         addIf(flags, command.has(Flag.NO_AUTH), "no_auth");
         addIf(flags, command.keys().areMovable(), "movablekeys");
         return flags;

@@ -1,6 +1,7 @@
 package dev.logkv.server.control;
 
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
@@ -85,11 +86,11 @@ public final class CommandTableCommands {
 
     private static Predicate<Command> filter(String kind, byte[] argument) {
         String text = Text.of(argument).toLowerCase(Locale.ROOT);
-        String category = "@" + text;
+        Category category = Category.named(text);
         byte[] pattern = Text.bytes(text);
         return switch (kind) {
             case "MODULE" -> _ -> false;
-            case "ACLCAT" -> command -> CommandDescriptions.categories(command).contains(category);
+            case "ACLCAT" -> command -> command.categories().contains(category);
             case "PATTERN" -> command -> Glob.matches(pattern, Text.bytes(command.name()));
             default -> throw CommandException.syntax();
         };

@@ -1,18 +1,17 @@
 package dev.logkv.server.control;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Password;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
-import java.util.Arrays;
 import java.util.List;
 
 /** The commands that set up, test and end a connection. */
@@ -21,7 +20,7 @@ public final class ConnectionCommands {
     /** The release of Redis whose replies the server reproduces. Clients choose features by it. */
     static final String REDIS_VERSION = "7.0.15";
 
-    private static final byte[] DEFAULT_USER = Text.bytes("default");
+    private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
 
     private final Executor executor;
 
@@ -63,7 +62,7 @@ public final class ConnectionCommands {
         byte[] name = null;
         for (int i = 2; i < call.count(); i += 2) {
             if (call.keyword(i).equals("AUTH") && i + 2 < call.count()) {
-                authenticate(client, call.argument(i + 1), call.argument(i + 2));
+                executor.acl().authenticate(call, call.argument(i + 1), call.argument(i + 2));
                 i++;
             } else if (call.keyword(i).equals("SETNAME") && i + 1 < call.count()) {
                 name = call.argument(i + 1);
@@ -98,25 +97,16 @@ public final class ConnectionCommands {
         if (call.count() > 3) {
             throw CommandException.syntax();
         }
-        if (call.count() == 2 && executor.password() == null) {
+        if (call.count() == 2 && executor.acl().users().defaultUser().acceptsAnyPassword()) {
             throw new CommandException(
                     "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?");
         }
-        authenticate(
-                Client.of(call),
-                call.count() == 2 ? DEFAULT_USER : call.argument(1),
-                call.argument(call.count() - 1));
+        executor.acl()
+                .authenticate(
+                        call,
+                        call.count() == 2 ? DEFAULT_USER : call.argument(1),
+                        call.argument(call.count() - 1));
         call.reply().ok();
-    }
-
-    private void authenticate(Client client, byte[] user, byte[] attempt) {
-        Password password = executor.password();
-        boolean matches = password == null || password.matches(attempt);
-        if (!matches || !Arrays.equals(user, DEFAULT_USER)) {
-            throw new CommandException(
-                    "WRONGPASS invalid username-password pair or user is disabled.");
-        }
-        client.setAuthenticated(true);
     }
 
     private static void select(Call call) {
@@ -150,7 +140,7 @@ public final class ConnectionCommands {
         client.setName(Bytes.EMPTY);
         client.setReplying(true);
         client.setNoEvict(false);
-        client.setAuthenticated(executor.password() == null || client.transport().isInProcess());
+        client.setUser(executor.acl().initialUser(client.transport()));
         call.reply().status("RESET");
     }
 

@@ -1,5 +1,6 @@
 package dev.logkv.server.control;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
@@ -16,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -41,17 +43,8 @@ public final class TrackingCommands {
                 .with(Flag.NETWORK_ONLY);
         group.connection("client|caching", 3, "<YES | NO>", TrackingCommands::caching);
         group.connection(
-                "client|getredir",
-                2,
-                "",
-                call -> call.reply().integer(redirectOf(Client.of(call))));
+                "client|getredir", 2, "", call -> call.reply().integer(Client.of(call).redirect()));
         group.connection("client|trackinginfo", 2, "", TrackingCommands::describe);
-    }
-
-    /** Returns the id of the client that gets a client's messages, 0 for itself, or -1 for none. */
-    static long redirectOf(Client client) {
-        Tracker tracker = client.tracker();
-        return tracker == null ? -1 : tracker.redirect();
     }
 
     private void tracking(Call call) {
@@ -98,8 +91,14 @@ public final class TrackingCommands {
             throw new CommandException("ERR A client can only redirect to a single other client");
         }
         long id = call.integer(index);
-        if (executor.clients().find(id) == null) {
+        Client target = executor.clients().find(id);
+        if (target == null) {
             throw new CommandException("ERR The client ID you want redirect to does not exist");
+        }
+        User user = Objects.requireNonNull(Client.of(call).user());
+        if (!user.isUnrestricted() && !user.equals(target.user())) {
+            throw new CommandException(
+                    "NOPERM this user can only redirect to one of its own connections");
         }
         return id;
     }
@@ -190,7 +189,7 @@ public final class TrackingCommands {
         reply.set(flags.size());
         flags.forEach(reply::bulk);
         reply.bulk("redirect");
-        reply.integer(redirectOf(Client.of(call)));
+        reply.integer(Client.of(call).redirect());
         reply.bulk("prefixes");
         reply.array(prefixes.size());
         prefixes.forEach(reply::bulk);

@@ -5,6 +5,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.executor.Acl;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Transaction;
@@ -58,7 +59,12 @@ public final class TransactionCommands {
         try {
             for (Transaction.Queued queued : transaction.queue()) {
                 executor.dispatcher()
-                        .runNested(client, queued.command(), queued.request(), call.reply());
+                        .runNested(
+                                client,
+                                queued.command(),
+                                queued.request(),
+                                call.reply(),
+                                Acl.Origin.EXEC);
             }
         } catch (CommandException e) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + e.reply());

@@ -172,6 +172,7 @@ public final class BucketCommands {
                         names.stream()
                                 .filter(name -> !call.keyspace().isReserved(name))
                                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                                .filter(call.caller()::maySeeBucket)
                                 .sorted(Arrays::compareUnsigned)
                                 .toList());
     }

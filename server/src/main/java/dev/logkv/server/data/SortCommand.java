@@ -90,6 +90,16 @@ public final class SortCommand {
         return pattern;
     }
 
+    /** The keys that a pattern names depend on the data, so the user must be able to read all. */
+    private void checkAllKeys(String option) {
+        if (!call.caller().mayReadAllKeys(call.command(), call.request())) {
+            throw new CommandException(
+                    "ERR "
+                            + option
+                            + " option of SORT denied due to insufficient ACL permissions.");
+        }
+    }
+
     /** Parses the option at an index, and returns the index of its last argument. */
     private int parseOption(int index) {
         int last = index;
@@ -97,10 +107,16 @@ public final class SortCommand {
             case "ASC" -> descending = false;
             case "DESC" -> descending = true;
             case "ALPHA" -> alpha = true;
-            case "GET" -> gets.add(pattern(++last));
+            case "GET" -> {
+                gets.add(pattern(++last));
+                checkAllKeys("GET");
+            }
             case "BY" -> {
                 by = pattern(++last);
                 sorts &= by.namesKeys();
+                if (by.namesKeys()) {
+                    checkAllKeys("BY");
+                }
             }
             case "LIMIT" -> {
                 if (index + 2 >= call.count()) {

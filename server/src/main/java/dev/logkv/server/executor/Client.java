@@ -1,5 +1,6 @@
 package dev.logkv.server.executor;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
@@ -23,7 +24,7 @@ public final class Client implements Caller {
     // The session.
     private int database;
     private boolean resp3;
-    private boolean authenticated;
+    private @Nullable User user;
     private byte[] name = Bytes.EMPTY;
     private byte[] libraryName = Bytes.EMPTY;
     private byte[] libraryVersion = Bytes.EMPTY;
@@ -100,7 +101,7 @@ public final class Client implements Caller {
             Executor executor,
             Transport transport,
             RequestParser parser,
-            boolean authenticated) {
+            @Nullable User user) {
         this.id = id;
         this.connectedMillis = connectedMillis;
         this.activeMillis = connectedMillis;
@@ -108,7 +109,7 @@ public final class Client implements Caller {
         this.lane = executor.lanes().home();
         this.transport = transport;
         this.parser = parser;
-        this.authenticated = authenticated;
+        this.user = user;
     }
 
     /** Returns the client that sent a command. */
@@ -198,11 +199,31 @@ public final class Client implements Caller {
     }
 
     public boolean isAuthenticated() {
-        return authenticated;
+        return user != null;
     }
 
-    public void setAuthenticated(boolean authenticated) {
-        this.authenticated = authenticated;
+    /** Returns its user, or null if it has not authenticated. */
+    public @Nullable User user() {
+        return user;
+    }
+
+    public void setUser(@Nullable User user) {
+        this.user = user;
+    }
+
+    /** Returns its user's name. Like Redis, this is the default user's before authentication. */
+    public String userName() {
+        return user == null ? User.DEFAULT_NAME : user.name();
+    }
+
+    @Override
+    public boolean mayReadAllKeys(Command command, byte[][] request) {
+        return user != null && user.mayReadAllKeys(command, request);
+    }
+
+    @Override
+    public boolean maySeeBucket(byte[] bucket) {
+        return user != null && user.maySeeBucket(bucket);
     }
 
     /** Returns the name that the client has given itself; empty if there is none. */
@@ -272,6 +293,11 @@ public final class Client implements Caller {
         return tracker;
     }
 
+    /** Returns the id of the client that gets its invalidations, 0 for itself, or -1 for none. */
+    public long redirect() {
+        return tracker == null ? -1 : tracker.redirect();
+    }
+
     /** Closes the connection after the reply to the current command. */
     public void quit() {
         quitting = true;
@@ -279,6 +305,7 @@ public final class Client implements Caller {
 
     /** Returns an action that restores what commands have set on this object. */
     public Runnable saveSession() {
+        User savedUser = user;
         int savedDatabase = database;
         boolean savedResp3 = resp3;
         byte[][] savedNames = {name, libraryName, libraryVersion};
@@ -286,6 +313,7 @@ public final class Client implements Caller {
         boolean savedReadOnly = readOnly;
         long savedMuted = lastMutedRequest;
         return () -> {
+            user = savedUser;
             database = savedDatabase;
             resp3 = savedResp3;
             name = savedNames[0];
@@ -305,7 +333,7 @@ public final class Client implements Caller {
             movingBytes = 0;
             return request;
         }
-        request = parser.next(authenticated);
+        request = parser.next(isAuthenticated());
         if (request != null) {
             requestNumber++;
             if (tracker != null && transaction == null) {

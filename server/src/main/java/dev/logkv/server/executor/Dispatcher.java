@@ -61,11 +61,17 @@ public final class Dispatcher {
      *
      * @throws CommandException if the error must undo the outer command too
      */
-    public void runNested(Client client, Command command, byte[][] request, ReplyBuffer reply) {
+    public void runNested(
+            Client client,
+            Command command,
+            byte[][] request,
+            ReplyBuffer reply,
+            Acl.Origin origin) {
         int from = reply.position();
         boolean wasNested = isNested;
         isNested = true;
         try {
+            executor.acl().authorize(client, command, request, origin);
             invoke(new Call(command, request, client, lane().keyspace(), reply, null));
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
@@ -152,11 +158,15 @@ public final class Dispatcher {
 
     /** Runs a blocked command again, whose key is ready. */
     void resume(BlockedClients.Resumption next) {
-        runOutermost(
-                next.client(),
-                next.blocked().command(),
-                next.blocked().awaited().request(),
-                next.key());
+        Command command = next.blocked().command();
+        byte[][] request = next.blocked().awaited().request();
+        try {
+            executor.acl().authorize(next.client(), command, request, Acl.Origin.REQUEST);
+        } catch (CommandException e) {
+            reject(next.client(), command, e.reply());
+            return;
+        }
+        runOutermost(next.client(), command, request, next.key());
     }
 
     /**
@@ -184,8 +194,8 @@ public final class Dispatcher {
 
     private void check(Client client, Command command, byte[][] request) {
         CommandTable.checkArity(command, request);
-        if (!client.isAuthenticated() && !command.has(Flag.NO_AUTH)) {
-            throw new CommandException("NOAUTH Authentication required.");
+        if (client.gather == null) { // or else it was allowed before its first shard
+            executor.acl().authorize(client, command, request, Acl.Origin.REQUEST);
         }
         if (command.has(Flag.NETWORK_ONLY) && client.transport.isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");

@@ -1,6 +1,7 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.executor.Statistics.Counter;
 import dev.logkv.server.keyspace.Database;
@@ -30,7 +31,7 @@ public final class Executor {
     private final @Nullable Cluster cluster;
     private final int shards;
     private final Limits limits;
-    private final @Nullable Password password;
+    private final Acl acl;
     private final WallClock clock;
     private final CommandTable commands = new CommandTable();
     private final Watches watches = new Watches();
@@ -53,7 +54,6 @@ public final class Executor {
      * Opens the keyspace of a store. The caller then fills the {@linkplain #commands command table}
      * and calls {@link #start}. These steps may run on any one thread.
      *
-     * @param password null if clients need none
      * @throws IllegalStateException if the store's reserved buckets hold other data
      */
     public Executor(
@@ -62,8 +62,8 @@ public final class Executor {
             ScheduledExecutorService loop,
             InstantSource time,
             Limits limits,
-            @Nullable Password password) {
-        this(store, committer, null, loop, time, limits, password);
+            UserSource users) {
+        this(store, committer, null, loop, time, limits, users);
         Layout.initialize(keyspace().overlay());
     }
 
@@ -73,8 +73,8 @@ public final class Executor {
             ScheduledExecutorService loop,
             InstantSource time,
             Limits limits,
-            @Nullable Password password) {
-        this(null, new NoData(), cluster, loop, time, limits, password);
+            UserSource users) {
+        this(null, new NoData(), cluster, loop, time, limits, users);
     }
 
     private Executor(
@@ -84,11 +84,11 @@ public final class Executor {
             ScheduledExecutorService loop,
             InstantSource time,
             Limits limits,
-            @Nullable Password password) {
+            UserSource users) {
         this.cluster = cluster;
         this.loop = loop;
         this.limits = limits;
-        this.password = password;
+        this.acl = new Acl(this, users);
         this.clock = new WallClock(time);
         this.shards = cluster == null ? 0 : cluster.topology().shards().size();
         this.slowLog = new SlowLog(limits.commandBytesMax());
@@ -124,7 +124,7 @@ public final class Executor {
                         this,
                         transport,
                         new RequestParser(clients.bulkBytesMax()),
-                        password == null || transport.isInProcess());
+                        acl.initialUser(transport));
         if (stopping || (clients.isFull() && !transport.isInProcess())) {
             byte[] error =
                     Outbox.encodeError(
@@ -227,8 +227,8 @@ public final class Executor {
         return limits;
     }
 
-    public @Nullable Password password() {
-        return password;
+    public Acl acl() {
+        return acl;
     }
 
     /** Releases a client's transaction, watched keys, subscriptions and tracking. */

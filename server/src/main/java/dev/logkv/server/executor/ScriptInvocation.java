@@ -1,5 +1,6 @@
 package dev.logkv.server.executor;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
@@ -102,7 +103,8 @@ final class ScriptInvocation implements Interpreter.Invocation {
                     check(command, request);
                     int eventCount = call.keyspace().events().size();
                     executor.timer().restart();
-                    executor.dispatcher().runNested(client, command, request, replies);
+                    executor.dispatcher()
+                            .runNested(client, command, request, replies, Acl.Origin.SCRIPT);
                     retainEvents(eventCount, command, request);
                 });
     }
@@ -112,11 +114,13 @@ final class ScriptInvocation implements Interpreter.Invocation {
         return answer(
                 false,
                 () -> {
-                    find(
-                            request,
-                            "ERR Invalid command passed to redis.acl_check_cmd()",
-                            "ERR Wrong number of args calling Redis command from script");
-                    replies.integer(true);
+                    Command command =
+                            find(
+                                    request,
+                                    "ERR Invalid command passed to redis.acl_check_cmd()",
+                                    "ERR Wrong number of args calling Redis command from script");
+                    User user = client.user();
+                    replies.integer(user != null && user.check(command, request) == null);
                 });
     }
 

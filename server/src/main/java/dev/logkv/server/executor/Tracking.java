@@ -1,5 +1,6 @@
 package dev.logkv.server.executor;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
@@ -178,8 +179,7 @@ public final class Tracking {
     private void broadcast(Bytes prefix, List<Change> changes) {
         byte[] all = encode(namesOf(changes));
         for (Client client : prefixes.subscribers(prefix.array())) {
-            List<Change> wanted =
-                    changes.stream().filter(change -> !ignores(client, change.origin())).toList();
+            List<Change> wanted = changes.stream().filter(change -> wants(client, change)).toList();
             if (!wanted.isEmpty()) {
                 send(
                         client,
@@ -187,6 +187,14 @@ public final class Tracking {
                         false);
             }
         }
+    }
+
+    /** A prefix may cover keys whose names the client's user must not learn. */
+    private static boolean wants(Client client, Change change) {
+        User user = client.user();
+        return !ignores(client, change.origin())
+                && user != null
+                && user.maySeeKey(change.name().array());
     }
 
     private static boolean ignores(Client client, @Nullable Client origin) {

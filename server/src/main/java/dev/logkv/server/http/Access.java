@@ -1,17 +1,19 @@
 package dev.logkv.server.http;
 
-import dev.logkv.server.executor.Password;
+import dev.logkv.server.acl.User;
+import dev.logkv.server.acl.Users;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.resp.Text;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.NetUtil;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * and known names are accepted.
  *
  * @param hostNames the known names, in lower case
- * @param password null if none is needed
+ * @param executor has the users and the commands
  */
-public record Access(Set<String> hostNames, @Nullable Password password) {
+public record Access(Set<String> hostNames, Executor executor) {
+    private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
 
     /** Returns the answer to a request that is refused, or null if it may proceed. */
     @Nullable Page refusal(HttpRequest request) {
@@ -38,12 +41,21 @@ public record Access(Set<String> hostNames, @Nullable Password password) {
                     HttpResponseStatus.MISDIRECTED_REQUEST,
                     "unknown host name; use an IP address, or start the server with --http-host NAME");
         }
-        if (password != null
-                && !password.matches(
-                        secret(request.headers().get(HttpHeaderNames.AUTHORIZATION, "")))) {
+        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+        User user = userOf(authorization);
+        List<String> commands = commandsOf(request.uri());
+        boolean isAllowed =
+                user != null && commands.stream().allMatch(command -> mayRun(user, command));
+        // A browser asks for a password only after status 401.
+        if (user == null || (!isAllowed && authorization.isEmpty())) {
             return Page.text(
                     HttpResponseStatus.UNAUTHORIZED,
-                    "send the server's password, with Basic or Bearer authentication");
+                    "send a user and its password with Basic authentication, or the default user's password as a Bearer token");
+        }
+        if (!isAllowed) {
+            return Page.text(
+                    HttpResponseStatus.FORBIDDEN,
+                    "this page needs a user that may run " + String.join(" and ", commands));
         }
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             return Page.text(
@@ -60,21 +72,48 @@ public record Access(Set<String> hostNames, @Nullable Password password) {
                 || (host.startsWith("[") && NetUtil.isValidIpV6Address(host));
     }
 
-    /** Returns the password of an Authorization header, or nothing. The user name is ignored. */
-    private static byte[] secret(String authorization) {
+    /**
+     * A health check tells little, so any user may make it. Other pages need the commands whose
+     * replies they show.
+     */
+    private static List<String> commandsOf(String uri) {
+        return switch (uri.split("\\?", 2)[0]) {
+            case "/health", "/health/leader" -> List.of();
+            case "/metrics" -> List.of("INFO");
+            default -> List.of("INFO", "SLOWLOG GET");
+        };
+    }
+
+    private boolean mayRun(User user, String command) {
+        byte[][] request = Stream.of(command.split(" ")).map(Text::bytes).toArray(byte[][]::new);
+        return user.check(executor.commands().find(request), request) == null;
+    }
+
+    /** Returns the user of an Authorization header, or null if it does not authenticate one. */
+    private @Nullable User userOf(String authorization) {
+        Users users = executor.acl().users();
         String[] words = authorization.split(" +", 2);
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
-            return words[1].getBytes(StandardCharsets.ISO_8859_1); // the bytes as they were sent
+            return users.authenticate(DEFAULT_USER, Text.bytes(words[1])); // the bytes as sent
         }
-        if (words.length == 2 && words[0].equalsIgnoreCase("Basic")) {
-            try {
-                byte[] pair = Base64.getDecoder().decode(words[1]);
-                int colon = new String(pair, StandardCharsets.ISO_8859_1).indexOf(':');
-                return colon < 0 ? new byte[0] : Arrays.copyOfRange(pair, colon + 1, pair.length);
-            } catch (IllegalArgumentException _) {
-                // not Base64
-            }
+        String[] pair =
+                words.length == 2 && words[0].equalsIgnoreCase("Basic")
+                        ? decode(words[1]).split(":", 2)
+                        : new String[0];
+        if (pair.length < 2) {
+            return users.anonymous();
         }
-        return new byte[0];
+        // Without a file there is only one user, so its name does not matter.
+        boolean isNamed = executor.acl().hasFile() && !pair[0].isEmpty();
+        return users.authenticate(
+                isNamed ? Text.bytes(pair[0]) : DEFAULT_USER, Text.bytes(pair[1]));
+    }
+
+    private static String decode(String base64) {
+        try {
+            return Text.of(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException _) {
+            return "";
+        }
     }
 }

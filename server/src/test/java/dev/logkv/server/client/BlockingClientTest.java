@@ -26,7 +26,7 @@ class BlockingClientTest {
                 var client =
                         new BlockingClient(
                                 new Endpoint("127.0.0.1", server.address().getPort()),
-                                "gr\u00fcn",
+                                new Login(null, "gr\u00fcn"),
                                 null,
                                 TIMEOUT)) {
             assertThat(client.call("MSET", "a", "x\r\n\u20ac ", "b", "")).isEqualTo("OK");

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** A {@code redis-server} 7.0 without persistence, on a free loopback port. */
@@ -21,7 +22,7 @@ final class RedisProcess implements AutoCloseable {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
     private final Process process;
 
-    RedisProcess(Path directory) throws IOException {
+    RedisProcess(Path directory, String... options) throws IOException {
         var builder =
                 new ProcessBuilder(
                         program("redis-server", "redis-server"),
@@ -31,6 +32,7 @@ final class RedisProcess implements AutoCloseable {
                         Integer.toString(address.getPort()),
                         "--save",
                         "");
+        builder.command().addAll(List.of(options));
         builder.environment().put("LC_ALL", "C"); // SORT ALPHA follows the locale
         process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
         try {

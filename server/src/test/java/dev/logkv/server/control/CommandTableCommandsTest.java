@@ -28,12 +28,13 @@ class CommandTableCommandsTest {
     void info_namedCommands_giveFlagsAndKeys() {
         server.expect(
                 "COMMAND INFO GET nosuch",
-                "[[get, :2, [+readonly], :1, :1, :1, [+@string, +@read], [], [[flags, [+RO, +access], begin_search, [type, index, spec, [index, :1]], find_keys, [type, range, spec, [lastkey, :0, keystep, :1, limit, :0]]]], []], nil]");
+                "[[get, :2, [+readonly, +fast], :1, :1, :1, [+@read, +@string, +@fast], [], [[flags, [+RO, +access], begin_search, [type, index, spec, [index, :1]], find_keys, [type, range, spec, [lastkey, :0, keystep, :1, limit, :0]]]], []], nil]");
         assertThat(server.run("COMMAND INFO lmpop"))
                 .contains("[+write, +movablekeys], :0, :0, :0", "keynum");
         assertThat(server.run("COMMAND INFO config|get")).startsWith("[[config|get, :-3, ");
         assertThat(server.run("COMMAND INFO kv.get"))
-                .startsWith("[[kv.get, :3, [+readonly], :1, :1, :1, [+@read], ");
+                .startsWith(
+                        "[[kv.get, :3, [+readonly, +fast], :1, :1, :1, [+@read, +@fast, +@bucket], ");
     }
 
     @Test

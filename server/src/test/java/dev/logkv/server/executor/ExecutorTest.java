@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
+import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.control.ClientCommands;
@@ -47,7 +48,7 @@ class ExecutorTest {
                     loop,
                     InstantSource.system(),
                     Limits.of(10, 64 << 20, Long.MAX_VALUE),
-                    null);
+                    UserSource.OPEN);
 
     @BeforeEach
     void start() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.TestIdentity;
+import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
@@ -113,6 +114,37 @@ class HttpPortTest {
             assertThat(get("/health", "Authorization: " + right))
                     .as(right)
                     .startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void users_needTheCommandsWhoseRepliesAPageShows(@TempDir Path temp) throws IOException {
+        Path users =
+                AclFiles.write(
+                        temp,
+                        """
+                        user default on nopass
+                        user probe on #(pw)
+                        user metrics on #(pw) +info
+                        user admin on #(pw) +info +slowlog|get
+                        """);
+        server.restart(options -> options.httpPort(0).aclFile(users));
+
+        assertThat(get("/health")).startsWith("HTTP/1.1 200");
+        assertThat(get("/metrics")).startsWith("HTTP/1.1 401");
+        for (String line :
+                List.of(
+                        "probe:pw /health/leader?shard=0 200",
+                        "probe:x /health 401",
+                        "other:pw /health 401",
+                        "probe:pw /metrics 403",
+                        "metrics:pw /metrics 200",
+                        "metrics:pw /other 403",
+                        "admin:pw /other 404")) {
+            String[] words = line.split(" ");
+            assertThat(get(words[1], "Authorization: " + basic(words[0])))
+                    .as(line)
+                    .startsWith("HTTP/1.1 " + words[2]);
         }
     }
 

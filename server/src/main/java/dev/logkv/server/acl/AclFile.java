@@ -1,0 +1,128 @@
+package dev.logkv.server.acl;
+
+import dev.logkv.server.resp.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a file in the syntax of Redis's {@code ACL SAVE}, with comments and blank lines. */
+public final class AclFile {
+
+    /** A client that has not authenticated cannot send a longer name. */
+    static final int WORD_BYTES_MAX = 16 << 10;
+
+    private static final int FILE_BYTES_MAX = 4 << 20;
+
+    /** Characters that look like a space or like nothing, and would join two rules unnoticed. */
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Z}\\p{Cc}\\p{Cf}&&[^ \\t]]");
+
+    private AclFile() {}
+
+    /**
+     * Returns the users of a file.
+     *
+     * @throws IllegalArgumentException with the file and the line, if it is malformed
+     * @throws UncheckedIOException if it cannot be read
+     */
+    public static List<User> read(Path file) {
+        return read(file, _ -> {});
+    }
+
+    /** Reads a file, and reports the exceptions of a check like the errors of its syntax. */
+    static List<User> read(Path file, Consumer<User> check) {
+        var users = new LinkedHashMap<String, User>();
+        List<String> lines = text(file).lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            try {
+                User user = parse(lines.get(i).replaceFirst("^\ufeff", "").strip());
+                if (user != null) {
+                    check.accept(user);
+                    if (users.put(user.name(), user) != null) {
+                        throw new IllegalArgumentException(
+                                "the user '" + user.name() + "' is defined twice");
+                    }
+                }
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        file + ", line " + (i + 1) + ": " + e.getMessage(), e);
+            }
+        }
+        return List.copyOf(users.values());
+    }
+
+    /** Returns null for a blank line or a comment. */
+    private static @Nullable User parse(String line) {
+        if (line.matches("#\\p{XDigit}{64}(\\s.*)?")) {
+            throw new IllegalArgumentException("a hash must be on the line of its user");
+        }
+        if (line.isEmpty() || line.startsWith("#")) {
+            return null;
+        }
+        if (line.contains("\ufffd") || line.contains("\0")) {
+            throw new IllegalArgumentException("the text is not UTF-8; save the file as UTF-8");
+        }
+        Matcher invisible = INVISIBLE.matcher(line);
+        if (invisible.find()) {
+            throw new IllegalArgumentException(
+                    String.format(
+                            Locale.ROOT,
+                            "the line has the invisible character U+%04X; separate rules with spaces",
+                            invisible.group().codePointAt(0)));
+        }
+        List<String> words = List.of(line.split("[ \t]+"));
+        if (words.size() < 2 || !words.getFirst().equalsIgnoreCase("user")) {
+            throw new IllegalArgumentException(
+                    "a line must be 'user NAME RULE ...', or a comment that starts with #");
+        }
+        if (words.get(1).matches("[>#].*")) {
+            throw new IllegalArgumentException("the user's name must precede the password");
+        }
+        return UserRules.parse(words.get(1), words.subList(2, words.size()));
+    }
+
+    private static String text(Path file) {
+        byte[] bytes = bytes(file);
+        String start = Text.excerpt(bytes);
+        Charset charset =
+                start.startsWith("\u00ff\u00fe") || start.startsWith("\u00fe\u00ff")
+                        ? StandardCharsets.UTF_16
+                        : StandardCharsets.UTF_8;
+        return new String(bytes, charset);
+    }
+
+    private static byte[] bytes(Path file) {
+        // A pipe could not be read again, and might never end.
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new IllegalArgumentException("the ACL file " + file + " is not a regular file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "the ACL file " + file + " is larger than 4 MiB");
+            }
+            return bytes;
+        } catch (IOException e) {
+            String reason =
+                    switch (e) {
+                        case NoSuchFileException _ -> "no such file";
+                        case AccessDeniedException _ -> "permission denied";
+                        default -> e.getMessage();
+                    };
+            throw new UncheckedIOException("cannot read the ACL file " + file + ": " + reason, e);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package dev.logkv.server.acl;
+
+import dev.logkv.server.command.Category;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A list of rules that allow or deny commands. The last one that covers a request decides. */
+final class CommandRules {
+
+    /** Covers a category, or else a name: of a command, a subcommand, or {@code select|0}. */
+    private record Rule(boolean allows, String name, @Nullable Category category) {
+        boolean covers(Command command, String called) {
+            return category != null
+                    ? command.categories().contains(category)
+                    : called.equals(name) || called.startsWith(name + "|");
+        }
+    }
+
+    private final List<Rule> rules = new ArrayList<>();
+
+    /** Caches by name whether a command is allowed with any arguments. */
+    private final Map<String, Boolean> verdicts = new ConcurrentHashMap<>();
+
+    private boolean allowsOthers;
+
+    /**
+     * Appends a rule that starts with a plus or a minus. No request may have been checked yet.
+     *
+     * @throws IllegalArgumentException if it names nothing
+     */
+    void add(String rule) {
+        boolean allows = rule.startsWith("+");
+        String name = rule.substring(1).toLowerCase(Locale.ROOT);
+        Category category = name.startsWith("@") ? Category.named(name.substring(1)) : null;
+        if (name.equals("@all")) {
+            rules.clear();
+            allowsOthers = allows;
+        } else if (category != null
+                || CommandNames.contains(name)
+                || (allows && CommandNames.isWithArgument(name))) {
+            rules.add(new Rule(allows, name, category));
+        } else if (CommandNames.isWithArgument(name)) {
+            throw new IllegalArgumentException(
+                    "'" + rule + "' denies a first argument, which can only be allowed");
+        } else {
+            throw new IllegalArgumentException(
+                    "'" + rule + "' names no " + (name.startsWith("@") ? "category" : "command"));
+        }
+    }
+
+    boolean allowsAll() {
+        return allowsOthers && rules.isEmpty();
+    }
+
+    boolean allows(Command command, byte[][] request) {
+        if (allowsAll() || command.has(Flag.NO_AUTH)) {
+            return true;
+        }
+        String name = command.name();
+        Boolean verdict = verdicts.get(name);
+        if (verdict == null) {
+            verdict = decide(command, name);
+            verdicts.put(name, verdict);
+        }
+        if (verdict || request.length == 1) {
+            return verdict;
+        }
+        String argument =
+                new String(
+                        request[1],
+                        0,
+                        Math.min(request[1].length, AclFile.WORD_BYTES_MAX + 1),
+                        StandardCharsets.UTF_8);
+        return !argument.contains("|")
+                && decide(command, name + "|" + argument.toLowerCase(Locale.ROOT));
+    }
+
+    String describe() {
+        return (allowsOthers ? "+@all" : "-@all")
+                + rules.stream()
+                        .map(rule -> (rule.allows() ? " +" : " -") + rule.name())
+                        .collect(Collectors.joining());
+    }
+
+    private boolean decide(Command command, String called) {
+        for (Rule rule : rules.reversed()) {
+            if (rule.covers(command, called)) {
+                return rule.allows();
+            }
+        }
+        return allowsOthers;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.logkv.server.acl;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Permission;
+import dev.logkv.server.resp.Text;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands, and the keys, buckets and channels on which they may work. It is immutable once its
+ * user is complete.
+ */
+public final class Selector {
+    private static final Pattern KEY_RULE =
+            Pattern.compile("(bucket)?(?:%(R|W|RW|WR))?~(.*)", Pattern.CASE_INSENSITIVE);
+
+    private final CommandRules commands = new CommandRules();
+    private final Patterns keys = new Patterns();
+    private final Patterns buckets = new Patterns();
+    private final Patterns channels = new Patterns();
+
+    Selector() {}
+
+    /** Returns the rules by the fields of {@code ACL GETUSER}. */
+    public Map<String, String> fields() {
+        var fields = new LinkedHashMap<String, String>();
+        fields.put("commands", commands.describe());
+        fields.put("keys", keys.describe("", '~'));
+        fields.put("channels", channels.describe("", '&'));
+        return fields;
+    }
+
+    /** Returns the rules on buckets, a field that Redis lacks. */
+    public String bucketRules() {
+        return buckets.describe("bucket", '~');
+    }
+
+    /**
+     * Applies a rule. Returns false if it is none of a selector's.
+     *
+     * @throws IllegalArgumentException if it names no command or category
+     */
+    boolean apply(String rule) {
+        switch (rule.toLowerCase(Locale.ROOT)) {
+            case "allcommands" -> commands.add("+@all");
+            case "nocommands" -> commands.add("-@all");
+            case "allkeys", "~*" -> keys.addAll();
+            case "resetkeys" -> keys.clear();
+            case "allbuckets", "bucket~*" -> buckets.addAll();
+            case "resetbuckets" -> buckets.clear();
+            case "allchannels", "&*" -> channels.addAll();
+            case "resetchannels" -> channels.clear();
+            case String word when word.startsWith("+") || word.startsWith("-") ->
+                    commands.add(rule);
+            case String word when word.startsWith("&") ->
+                    channels.add(rule.substring(1), Permission.READ_WRITE);
+            default -> {
+                return applyKeyRule(rule);
+            }
+        }
+        return true;
+    }
+
+    boolean allowsEverything() {
+        return commands.allowsAll()
+                && keys.grantsAll()
+                && buckets.grantsAll()
+                && channels.grantsAll();
+    }
+
+    /** Returns why a request is denied, or null. */
+    @Nullable Denial check(Command command, byte[][] request) {
+        if (!commands.allows(command, request)) {
+            return new Denial(Denial.Reason.COMMAND, command.name(), 0);
+        }
+        return switch (command.group()) {
+            case PUBSUB -> checkChannels(command, request);
+            case BUCKET -> checkKeys(command, request, buckets, Denial.Reason.BUCKET);
+            default -> checkKeys(command, request, keys, Denial.Reason.KEY);
+        };
+    }
+
+    Patterns keys() {
+        return keys;
+    }
+
+    Patterns buckets() {
+        return buckets;
+    }
+
+    boolean grantsChannel(byte[] name, boolean isPattern) {
+        return isPattern ? channels.grantsPattern(name) : channels.grants(name, Permission.ANY);
+    }
+
+    String describe() {
+        return Stream.of(
+                        keys.describe("", '~'),
+                        bucketRules(),
+                        channels.grantsAll() ? "" : "resetchannels",
+                        channels.describe("", '&'),
+                        commands.describe())
+                .filter(rules -> !rules.isEmpty())
+                .collect(Collectors.joining(" "));
+    }
+
+    private boolean applyKeyRule(String rule) {
+        Matcher parts = KEY_RULE.matcher(rule);
+        if (!parts.matches()) {
+            return false;
+        }
+        Permission permission =
+                switch (Objects.requireNonNullElse(parts.group(2), "").toUpperCase(Locale.ROOT)) {
+                    case "R" -> Permission.READ;
+                    case "W" -> Permission.WRITE;
+                    default -> Permission.READ_WRITE;
+                };
+        (parts.group(1) == null ? keys : buckets).add(parts.group(3), permission);
+        return true;
+    }
+
+    private static @Nullable Denial checkKeys(
+            Command command, byte[][] request, Patterns patterns, Denial.Reason reason) {
+        if (patterns.grantsAll()) {
+            return null;
+        }
+        List<byte[]> names = command.keys().keysOf(request);
+        for (int i = 0; i < names.size(); i++) {
+            if (!patterns.grants(names.get(i), command.permission(request, i))) {
+                return new Denial(reason, Text.excerpt(names.get(i)), i);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Denial checkChannels(Command command, byte[][] request) {
+        int end =
+                switch (command.name()) {
+                    case "publish", "spublish" -> 2;
+                    case "subscribe", "psubscribe", "ssubscribe" -> request.length;
+                    default -> 0;
+                };
+        for (int i = 1; i < end; i++) {
+            if (!grantsChannel(request[i], command.name().equals("psubscribe"))) {
+                return new Denial(Denial.Reason.CHANNEL, Text.excerpt(request[i]), i);
+            }
+        }
+        return null;
+    }
+}

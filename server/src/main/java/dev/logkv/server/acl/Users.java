@@ -1,0 +1,72 @@
+package dev.logkv.server.acl;
+
+import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.resp.Text;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** All users of a server, among which is the default user. Immutable and thread-safe. */
+public final class Users {
+
+    /** Takes the place of a user's hashes if there are none. It equals no hash. */
+    private static final List<String> NO_HASHES = List.of("-".repeat(64));
+
+    private final Map<String, User> byName = new TreeMap<>();
+
+    /** Takes the fallback as the default user, unless the list has one. */
+    Users(List<User> users, User fallback) {
+        byName.put(fallback.name(), fallback);
+        users.forEach(user -> byName.put(user.name(), user));
+    }
+
+    /** Returns the users in the order of their names. */
+    public Collection<User> all() {
+        return Collections.unmodifiableCollection(byName.values());
+    }
+
+    public User defaultUser() {
+        return Objects.requireNonNull(byName.get(User.DEFAULT_NAME));
+    }
+
+    /** Returns the user of a connection that has not authenticated, or null if it must. */
+    public @Nullable User anonymous() {
+        return defaultUser().isOpen() ? defaultUser() : null;
+    }
+
+    public @Nullable User find(String name) {
+        return byName.get(name);
+    }
+
+    /** Returns the user whose name a client has sent, or null. */
+    public @Nullable User find(byte[] name) {
+        return name.length > AclFile.WORD_BYTES_MAX
+                ? null
+                : find(new String(name, StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the user if it is on and the password is right, or null. Hashes are compared in
+     * constant time, also for a user that is unknown or off.
+     */
+    public @Nullable User authenticate(byte[] name, byte[] password) {
+        User user = find(name);
+        byte[] attempt = Text.bytes(hash(password));
+        boolean matches = user != null && user.acceptsAnyPassword();
+        for (String hash : user == null || user.hashes().isEmpty() ? NO_HASHES : user.hashes()) {
+            matches |= MessageDigest.isEqual(attempt, Text.bytes(hash));
+        }
+        return matches && user != null && user.isEnabled() ? user : null;
+    }
+
+    static String hash(byte[] password) {
+        return HexFormat.of().formatHex(Names.sha256(password));
+    }
+}
