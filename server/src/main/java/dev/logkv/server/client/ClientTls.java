@@ -79,7 +79,7 @@ public final class ClientTls {
     }
 
     /** Performs the handshake on a connected socket. */
-    Socket secure(Socket plain, Endpoint server) throws IOException {
+    public Socket secure(Socket plain, Endpoint server) throws IOException {
         var socket =
                 (SSLSocket)
                         context.getSocketFactory()

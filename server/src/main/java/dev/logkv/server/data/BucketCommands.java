@@ -53,7 +53,7 @@ public final class BucketCommands {
         group.read(
                 "kv.scan",
                 -2,
-                "bucket " + BOUNDS + " [AFTER key] [REV] [LIMIT count]",
+                "bucket " + BOUNDS + " [AFTER key] [REV] [LIMIT count] [WITHEXPIRY]",
                 BucketCommands::scan);
         group.read("kv.buckets", 1, "", BucketCommands::buckets)
                 .with(KeyPositions.NONE)
@@ -112,15 +112,20 @@ public final class BucketCommands {
         call.reply().ok();
     }
 
-    /** Replies with alternating keys and values, also in RESP3, whose maps have no order. */
+    /**
+     * Replies with alternating keys and values, also in RESP3, whose maps have no order. {@code
+     * WITHEXPIRY} adds the deadline after each value.
+     */
     private static void scan(Call call) {
         Range range = Range.all();
         byte[] after = null;
         boolean reversed = false;
+        boolean withExpiry = false;
         long limit = Long.MAX_VALUE;
         for (int i = 2; i < call.count(); i++) {
             switch (call.keyword(i)) {
                 case "REV" -> reversed = true;
+                case "WITHEXPIRY" -> withExpiry = true;
                 case "AFTER" -> after = key(call, ++i);
                 case "LIMIT" -> limit = call.nonNegative(++i);
                 default -> range = narrow(range, call, i++);
@@ -134,9 +139,12 @@ public final class BucketCommands {
             for (; count < limit && scan.next(); count++) {
                 reply.bulk(scan.key());
                 reply.bulk(scan.value());
+                if (withExpiry) {
+                    reply.integer(scan.deadline());
+                }
             }
         }
-        long elements = 2 * count;
+        long elements = (withExpiry ? 3 : 2) * count;
         reply.insert(start, () -> reply.array(elements));
     }
 

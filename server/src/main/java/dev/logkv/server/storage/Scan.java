@@ -2,6 +2,7 @@ package dev.logkv.server.storage;
 
 import dev.logkv.Range;
 import dev.logkv.server.spi.Write;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -30,6 +31,9 @@ public final class Scan implements AutoCloseable {
 
     /** The current value, or null if it is at the cursor. */
     private byte @Nullable [] value;
+
+    /** The deadline of {@link #value}, if that is not null. */
+    private long deadline;
 
     private boolean started;
 
@@ -70,6 +74,17 @@ public final class Scan implements AutoCloseable {
         return value != null ? value : overlay.copy(Objects.requireNonNull(cursor).value());
     }
 
+    /**
+     * Returns when the current entry expires in epoch milliseconds, or {@link Write#NO_DEADLINE}.
+     */
+    public long deadline() {
+        if (value != null) {
+            return deadline;
+        }
+        Instant expiry = Objects.requireNonNull(cursor).expiry();
+        return expiry == null ? Write.NO_DEADLINE : expiry.toEpochMilli();
+    }
+
     @Override
     public void close() {
         if (cursor != null) {
@@ -103,6 +118,7 @@ public final class Scan implements AutoCloseable {
             overlay.countAccess();
             key = write.key();
             value = write.value();
+            deadline = write.deadline();
             setPending(
                     range.isReversed()
                             ? view.sorted().lowerEntry(key)

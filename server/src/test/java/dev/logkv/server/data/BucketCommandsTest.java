@@ -32,6 +32,18 @@ class BucketCommandsTest {
     }
 
     @Test
+    void scan_withExpiry_addsTheDeadlinesOfStoredAndPendingEntries() {
+        server.run("KV.PUT b a 1 PXAT 99000000000001");
+        server.run("KV.PUT b b 2");
+        List.of("MULTI", "KV.PUT b c 3 PXAT 99000000000003", "KV.PUT b d 4", "KV.SCAN b WITHEXPIRY")
+                .forEach(server::run);
+
+        server.expect(
+                "EXEC",
+                "[+OK, +OK, [a, 1, :99000000000001, b, 2, :-1, c, 3, :99000000000003, d, 4, :-1]]");
+    }
+
+    @Test
     void transaction_withBucketAndRedisCommands_seesItsOwnWrites() {
         server.run("KV.PUT b a 1");
         List.of(
