@@ -56,6 +56,18 @@
             <artifactId>logkv-lua</artifactId>
             <scope>runtime</scope>
         </dependency>
+        <!-- For 'migrate' only, which uses the plain connection: no pools, JSON or tokens. -->
+        <dependency>
+            <groupId>redis.clients</groupId>
+            <artifactId>jedis</artifactId>
+            <version>${jedis.version}</version>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
@@ -128,4 +140,14 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Enables the migrations from and to redis-server, which must be on the PATH. -->
+        <profile>
+            <id>redis</id>
+            <properties>
+                <test.jvm.args>-Dlogkv.redis=true -Dlogkv.test.timeoutSeconds=600</test.jvm.args>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -1,4 +1,5 @@
 /** The logkv command. */
+@SuppressWarnings("requires-automatic") // Jedis only has an automatic module name
 module dev.logkv.cli {
     requires de.siegmar.fastcsv;
     requires dev.logkv;
@@ -8,10 +9,11 @@ module dev.logkv.cli {
     requires tools.jackson.core;
     requires static org.jspecify;
 
-    // only for 'serve', 'cluster' and 'demo --cluster', for which the launcher adds them
+    // only for 'serve', 'cluster', 'migrate' and 'demo --cluster', for which the launcher adds them
     requires static dev.logkv.server;
     requires static java.logging;
     requires static jdk.management;
+    requires static redis.clients.jedis;
 
     // picocli fills the annotated fields of the commands by reflection
     opens dev.logkv.cli to
@@ -27,6 +29,8 @@ module dev.logkv.cli {
     opens dev.logkv.cli.demo to
             info.picocli;
     opens dev.logkv.cli.feed to
+            info.picocli;
+    opens dev.logkv.cli.migrate to
             info.picocli;
     opens dev.logkv.cli.option to
             info.picocli;

@@ -26,6 +26,7 @@ import dev.logkv.cli.demo.DemoCommand;
 import dev.logkv.cli.feed.ApplyCommand;
 import dev.logkv.cli.feed.ChangesCommand;
 import dev.logkv.cli.feed.WriteCommand;
+import dev.logkv.cli.migrate.MigrateCommand;
 import dev.logkv.cli.option.PathConverter;
 import dev.logkv.cli.serve.ServeCommand;
 import dev.logkv.cli.shell.CompletionCommand;
@@ -63,6 +64,7 @@ public final class Commands implements CommandTree {
         COMMANDS.put("shell", ShellCommand.class);
         COMMANDS.put("serve", ServeCommand.class);
         COMMANDS.put("cluster", ClusterCommand.class);
+        COMMANDS.put("migrate", MigrateCommand.class);
         COMMANDS.put("stats", StatsCommand.class);
         COMMANDS.put("flush", FlushCommand.class);
         COMMANDS.put("compact", CompactCommand.class);
@@ -147,7 +149,7 @@ public final class Commands implements CommandTree {
             if (argument.indexOf('\ufffd') >= 0) {
                 throw new IllegalArgumentException(
                         "the argument '"
-                                + argument
+                                + Failures.withoutPassword(argument)
                                 + "' has characters that the locale cannot decode: use a UTF-8 locale"
                                 + " (LC_ALL=C.UTF-8), or --hex for keys and values");
             }

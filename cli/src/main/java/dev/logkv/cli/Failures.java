@@ -42,11 +42,17 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                         ? "help"
                         : name + " --help"; // commands have no name prefix in the shell
         say(
-                failure instanceof UnmatchedArgumentException unmatched
-                        ? words(unmatched, command)
-                        : failure.getMessage());
+                withoutPassword(
+                        failure instanceof UnmatchedArgumentException unmatched
+                                ? words(unmatched, command)
+                                : String.valueOf(failure.getMessage())));
         err().println("see '" + help + "'");
         return ExitCodes.USAGE;
+    }
+
+    /** Hides the user and the password of a URL in text that repeats an argument. */
+    static String withoutPassword(String text) {
+        return text.replaceFirst("(?s)://.*@", "://...@");
     }
 
     @Override

@@ -130,6 +130,18 @@ class LauncherTest {
                 .doesNotContainAnyElementsOf(SCRIPT_JARS);
     }
 
+    @Test
+    void jedis_isOnlyForMigrate() throws Exception {
+        String jedis = "cli/target/lib/jedis-8.jar";
+        create(checkout.resolve(jedis), "");
+
+        List<String> arguments = run(Map.of(), "--debug", "migrate");
+
+        assertThat(modulePath(arguments)).containsAll(JARS).contains(jedis);
+        assertThat(entries(arguments, "-cp")).containsExactly("cli/target/lib/slf4j-api-2.jar");
+        assertThat(modulePath(run(Map.of(), "serve", "d"))).doesNotContain(jedis);
+    }
+
     private String[] words(String command) {
         return Stream.of(command.split(" "))
                 .map(word -> word.replace("MEMBER", temp.resolve("member").toString()))

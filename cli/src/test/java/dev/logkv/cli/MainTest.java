@@ -85,6 +85,7 @@ class MainTest {
                         "shell",
                         "serve",
                         "cluster",
+                        "migrate",
                         "stats",
                         "flush",
                         "compact",

@@ -22,7 +22,13 @@ public final class PasswordSource {
 
     /** Returns the password in a file if one is given, or else in the environment, or null. */
     public static @Nullable String read(@Nullable Path file, Streams streams) throws IOException {
-        return file != null ? ofFile(file, streams) : ofVariable(System.getenv(VARIABLE));
+        return read(file, VARIABLE, streams);
+    }
+
+    /** Like {@link #read(Path, Streams)}, with another environment variable. */
+    public static @Nullable String read(@Nullable Path file, String variable, Streams streams)
+            throws IOException {
+        return file != null ? ofFile(file, streams) : ofVariable(variable, System.getenv(variable));
     }
 
     /**
@@ -55,17 +61,21 @@ public final class PasswordSource {
 
     /** Returns the password in the value of {@link #VARIABLE}, or null if that is not set. */
     public static @Nullable String ofVariable(@Nullable String value) {
+        return ofVariable(VARIABLE, value);
+    }
+
+    private static @Nullable String ofVariable(String variable, @Nullable String value) {
         if (value != null && value.isBlank()) {
             // Probably a secret that failed to load, so it must not mean "no password".
-            throw CommandFailure.usage(VARIABLE + " is empty; set a password, or unset it");
+            throw CommandFailure.usage(variable + " is empty; set a password, or unset it");
         }
         if (value != null && value.contains("\ufffd")) {
             throw CommandFailure.usage(
-                    VARIABLE
-                            + " has characters that the locale cannot decode; use --password-file");
+                    variable
+                            + " has characters that the locale cannot decode; use a password file");
         }
         if (value != null && value.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
-            throw CommandFailure.usage(VARIABLE + " is larger than 16 KiB");
+            throw CommandFailure.usage(variable + " is larger than 16 KiB");
         }
         return value == null ? null : value.replaceFirst("[\r\n]+\\z", "");
     }

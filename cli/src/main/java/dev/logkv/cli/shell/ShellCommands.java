@@ -41,7 +41,7 @@ final class ShellCommands {
         commands = tree.model();
         PathConverter.register(commands, HomeDirectory::expand);
         CommandSpec spec = commands.setCommandName("").getCommandSpec();
-        List.of("demo", "shell", "serve", "cluster", "verify", "repair", "completion")
+        List.of("demo", "shell", "serve", "cluster", "migrate", "verify", "repair", "completion")
                 .forEach(spec::removeSubcommand);
         commands.addSubcommand(new HelpCommand()).addSubcommand(new ExitCommand());
         commands.getSubcommands().values().forEach(ShellCommands::hideBeginning);

@@ -1,0 +1,154 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.Report.Kind;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Copies and verifies one ordinary bucket. Its writes are idempotent, and are retried singly. */
+final class BucketCopier {
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Entry(byte[] key, byte[] value, long deadline) {}
+
+    private final Job job;
+    private final byte[] bucket;
+
+    BucketCopier(Job job, byte[] bucket) {
+        this.job = job;
+        this.bucket = bucket;
+    }
+
+    /** Returns whether a bucket has no entries. */
+    static boolean isEmpty(Deployment side, byte[] bucket) {
+        try {
+            return side.call(Request.of("KV.SCAN", bucket, "LIMIT", 1)).list().isEmpty();
+        } catch (Refusal e) {
+            if (e.isAboutSize()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the number of entries that were copied. */
+    long copy() {
+        Paged<Entry> entries = entries(job.source());
+        long copied = 0;
+        try {
+            if (entries.peek() == null) {
+                job.progress().repeat(this::createEmpty);
+            }
+            while (entries.peek() != null) {
+                List<Entry> page = entries.restOfPage();
+                Map<byte[], Refusal> refused = job.progress().retry(() -> write(page));
+                refused.forEach((key, refusal) -> report(Kind.NOT_COPIED, key, refusal.reason()));
+                copied += page.size() - refused.size();
+                job.progress().advance(page.size());
+            }
+        } catch (Refusal e) {
+            String reason = "stopped after " + Humanize.count(copied) + " entries: " + e.reason();
+            job.report().add(Kind.NOT_COPIED, Subject.bucket(bucket), reason);
+        }
+        return copied;
+    }
+
+    private void createEmpty() {
+        Writes writes = job.writes();
+        writes.add(Request.of("KV.PUT", bucket, "", ""));
+        writes.add(Request.of("KV.DEL", bucket, ""));
+        writes.flush();
+    }
+
+    private Map<byte[], Refusal> write(List<Entry> entries) {
+        Map<byte[], Refusal> refused = new TreeMap<>(Arrays::compareUnsigned);
+        Writes writes = job.writes(refused::put);
+        for (Entry entry : entries) {
+            Request put = Request.of("KV.PUT", bucket, entry.key(), entry.value());
+            long deadline = job.clocks().translate(bucket, entry.deadline());
+            writes.add(entry.key(), deadline == Clocks.NEVER ? put : put.add("PXAT", deadline));
+        }
+        writes.flush();
+        return refused;
+    }
+
+    /** Reports the differences, and returns the number of equal entries. */
+    long verify() {
+        Paged<Entry> source = entries(job.source());
+        Paged<Entry> target = entries(job.target());
+        long equal = 0;
+        try {
+            while (source.peek() != null || target.peek() != null) {
+                int order = order(source.peek(), target.peek());
+                Entry expected = order <= 0 ? source.next() : null;
+                Entry actual = order >= 0 ? target.next() : null;
+                equal += job.progress().retry(() -> isEqual(expected, actual)) ? 1 : 0;
+                job.progress().advance(1);
+            }
+        } catch (Refusal e) {
+            job.report().add(Kind.DIFFERS, Subject.bucket(bucket), e.reason());
+        }
+        return equal;
+    }
+
+    private static int order(@Nullable Entry expected, @Nullable Entry actual) {
+        if (expected == null || actual == null) {
+            return expected == null ? 1 : -1;
+        }
+        return Arrays.compareUnsigned(expected.key(), actual.key());
+    }
+
+    private boolean isEqual(@Nullable Entry expected, @Nullable Entry actual) {
+        if (expected == null) {
+            reportUnlessDue(
+                    job.target(), Objects.requireNonNull(actual), "it is only in the target");
+        } else if (actual == null) {
+            reportUnlessDue(job.source(), expected, "it is missing in the target");
+        } else if (!Arrays.equals(expected.value(), actual.value())) {
+            report(Kind.DIFFERS, expected.key(), "the content differs");
+        } else if (!job.clocks().matches(bucket, expected.deadline(), actual.deadline(), true)) {
+            report(Kind.DIFFERS, expected.key(), "the deadline differs");
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private void reportUnlessDue(Deployment side, Entry entry, String reason) {
+        if (!Clocks.isDue(side, bucket, entry.deadline())) {
+            report(Kind.DIFFERS, entry.key(), reason);
+        }
+    }
+
+    private void report(Kind kind, byte[] key, String reason) {
+        job.report().add(kind, Subject.entry(bucket, key), reason);
+    }
+
+    private Paged<Entry> entries(Deployment side) {
+        return new Paged<>(
+                new Pager(),
+                job.progress(),
+                (after, count, pager) ->
+                        job.progress().retry(() -> read(side, after, count, pager)));
+    }
+
+    private List<Entry> read(Deployment side, @Nullable Entry after, int count, Pager pager) {
+        Request scan = Request.of("KV.SCAN", bucket, "LIMIT", count, "WITHEXPIRY");
+        List<Reply> items =
+                side.call(after == null ? scan : scan.add("AFTER", after.key()), pager).list();
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 0; i < items.size(); i += 3) {
+            entries.add(
+                    new Entry(
+                            items.get(i).bytes(),
+                            items.get(i + 1).bytes(),
+                            items.get(i + 2).number()));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,193 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.server.client.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One side of a migration: a standalone server or a cluster. It routes pipelines and never repeats
+ * a command. After an {@link Outage}, the next call reconnects and reads the topology again.
+ */
+final class Deployment implements AutoCloseable {
+
+    private final Login login;
+    private final Duration timeout;
+    private final Map<Endpoint, Node> nodes = new HashMap<>();
+
+    /** The nodes to ask for the topology. */
+    private final Set<Endpoint> seeds = new LinkedHashSet<>();
+
+    private @Nullable Topology topology;
+    private int database;
+    private long receivedBytes;
+
+    Deployment(Login login, Duration timeout) {
+        this.login = login;
+        this.timeout = timeout;
+        seeds.add(login.endpoint);
+    }
+
+    /** Returns "source" or "target". */
+    String side() {
+        return login.side;
+    }
+
+    Topology topology() {
+        if (topology == null) {
+            topology = discover();
+            seeds.addAll(topology.members().keySet());
+        }
+        return topology;
+    }
+
+    /** Reads the topology again. */
+    Topology refresh() {
+        topology = null;
+        return topology();
+    }
+
+    private Topology discover() {
+        Outage first = null;
+        for (Endpoint seed : seeds) {
+            try {
+                return "1".equals(call(seed, "INFO", "cluster").info().get("cluster_enabled"))
+                        ? Topology.of(call(seed, "CLUSTER", "SLOTS"), seed, login)
+                        : Topology.standalone(seed);
+            } catch (Outage e) {
+                first = Objects.requireNonNullElse(first, e);
+            }
+        }
+        throw Objects.requireNonNull(first);
+    }
+
+    /** Returns the master that has a key or a bucket. */
+    Endpoint owner(byte[] key) {
+        return topology().owner(topology().slot(key));
+    }
+
+    /** Makes later commands use a database. They throw a {@link Refusal} if it does not exist. */
+    void select(int index) {
+        database = index;
+    }
+
+    /** Runs a command without a key on one node. */
+    Reply call(Endpoint node, Object... words) {
+        return call(node, null, words);
+    }
+
+    Reply call(Endpoint node, @Nullable Pager pager, Object[] words) {
+        return exchange(Map.of(node, List.of(Request.near(new byte[0], words))), pager).getFirst();
+    }
+
+    /** Runs a command without a key on every master. */
+    List<Reply> callMasters(Object... words) {
+        return topology().masters().stream().map(master -> call(master, words)).toList();
+    }
+
+    Reply call(Request request) {
+        return call(request, null);
+    }
+
+    Reply call(Request request, @Nullable Pager pager) {
+        return run(List.of(request), pager).getFirst();
+    }
+
+    /**
+     * Runs a pipeline, and returns the replies in the order of the requests. Only requests of the
+     * same slot take effect in that order: they are grouped by slot, because a LogKV node waits for
+     * a commit whenever the shard changes.
+     *
+     * @param pager limits and measures the replies; null if they cannot be requested in parts
+     */
+    List<Reply> run(List<Request> requests, @Nullable Pager pager) {
+        Topology known = topology();
+        if (!known.isCluster()) {
+            return exchange(Map.of(known.owner(0), requests), pager);
+        }
+        int[] slots = requests.stream().mapToInt(request -> known.slot(request.route)).toArray();
+        Map<Endpoint, List<Integer>> indexes = new LinkedHashMap<>();
+        IntStream.range(0, slots.length)
+                .boxed()
+                .sorted(Comparator.comparingInt(i -> slots[i]))
+                .forEach(
+                        i ->
+                                indexes.computeIfAbsent(
+                                                known.owner(slots[i]), _ -> new ArrayList<>())
+                                        .add(i));
+        Map<Endpoint, List<Request>> parts = new LinkedHashMap<>();
+        indexes.forEach((node, part) -> parts.put(node, part.stream().map(requests::get).toList()));
+        Iterator<Reply> received = exchange(parts, pager).iterator();
+        var replies = new Reply[slots.length];
+        indexes.values().forEach(part -> part.forEach(i -> replies[i] = received.next()));
+        return Arrays.asList(replies);
+    }
+
+    private List<Reply> exchange(Map<Endpoint, List<Request>> parts, @Nullable Pager pager) {
+        try {
+            // Connects first, so that an unreachable node leaves no pipeline unfinished.
+            parts.keySet().forEach(this::node);
+            parts.forEach((endpoint, requests) -> node(endpoint).send(requests));
+            return receive(parts, pager);
+        } catch (RuntimeException e) {
+            close(); // replies may be unread
+            if (e instanceof Outage) {
+                topology = null;
+            }
+            throw e;
+        }
+    }
+
+    /** Waits for all nodes even if one fails, so that a retry does not overtake their writes. */
+    private List<Reply> receive(Map<Endpoint, List<Request>> parts, @Nullable Pager pager) {
+        long bytesMax = pager == null ? Pager.ELEMENT_BYTES_MAX : pager.bytesMax();
+        long bytes = 0;
+        List<Reply> replies = new ArrayList<>();
+        Outage outage = null;
+        for (Map.Entry<Endpoint, List<Request>> part : parts.entrySet()) {
+            Node node = node(part.getKey());
+            try {
+                replies.addAll(node.receive(part.getValue().size(), bytesMax - bytes));
+                bytes += node.receivedBytes();
+            } catch (Outage e) {
+                outage = Objects.requireNonNullElse(outage, e);
+            }
+        }
+        if (outage != null) {
+            throw outage;
+        }
+        receivedBytes += bytes;
+        if (pager != null) {
+            pager.received(bytes);
+        }
+        return replies;
+    }
+
+    /** Returns the size of all replies so far. */
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    private Node node(Endpoint endpoint) {
+        Node node = nodes.computeIfAbsent(endpoint, _ -> new Node(login, endpoint, timeout));
+        node.select(database);
+        return node;
+    }
+
+    @Override
+    public void close() {
+        nodes.values().forEach(Node::close);
+        nodes.clear();
+    }
+}

@@ -1,0 +1,138 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.server.client.Endpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Visits all keys of the selected database in batches. A key may be visited more than once. */
+final class KeyScan {
+
+    private static final int BATCH_KEYS_MAX = 2000;
+
+    /**
+     * Keeps a pipeline of reads within the sockets' buffers. Otherwise sending it could wait for a
+     * server that waits for its replies to be read.
+     */
+    private static final int BATCH_NAME_BYTES_MAX = 64 << 10;
+
+    private static final int RESTARTS_MAX = 5;
+
+    private final Deployment deployment;
+    private final Progress progress;
+
+    KeyScan(Deployment deployment, Progress progress) {
+        this.deployment = deployment;
+        this.progress = progress;
+    }
+
+    /**
+     * Runs the scan. It starts again if a master is replaced or restarted, which invalidates its
+     * cursor or hides keys from it.
+     *
+     * @return the sum of the visitor's results in the complete scan
+     */
+    long run(ToLongFunction<List<byte[]>> visitor) {
+        for (int restarts = 0; restarts <= RESTARTS_MAX; restarts++) {
+            OptionalLong sum = attempt(visitor);
+            if (sum.isPresent()) {
+                return sum.getAsLong();
+            }
+            progress.say("a master of the " + deployment.side() + " has changed; scanning again");
+        }
+        throw CommandFailure.unusable("the masters of the " + deployment.side() + " keep changing");
+    }
+
+    private OptionalLong attempt(ToLongFunction<List<byte[]>> visitor) {
+        Masters masters = progress.retry(this::masters);
+        long sum = 0;
+        for (Endpoint master : masters.owners().values().stream().distinct().toList()) {
+            var pager = new Pager(BATCH_KEYS_MAX);
+            String cursor = ValueType.START;
+            do {
+                String from = cursor;
+                Optional<Reply> page = progress.retry(() -> page(master, from, pager));
+                if (page.isEmpty()) {
+                    return OptionalLong.empty();
+                }
+                cursor = page.get().at(0).text();
+                sum += visit(page.get().at(1).strings(), visitor);
+            } while (!cursor.equals(ValueType.START));
+        }
+        return masters.equals(progress.retry(this::masters))
+                ? OptionalLong.of(sum)
+                : OptionalLong.empty();
+    }
+
+    private record Masters(Map<Integer, Endpoint> owners, List<String> runIds) {}
+
+    private Masters masters() {
+        return new Masters(
+                deployment.refresh().owners(),
+                new Inventory(deployment).values("server", "run_id"));
+    }
+
+    /** Returns nothing if the node is no longer a master. */
+    private Optional<Reply> page(Endpoint master, String cursor, Pager pager) {
+        if (!deployment.topology().masters().contains(master)) {
+            return Optional.empty();
+        }
+        return pager.next(
+                count -> {
+                    Object[] scan = {"SCAN", cursor, "COUNT", count};
+                    Reply reply = deployment.call(master, pager, scan);
+                    reply.check();
+                    return Optional.of(reply);
+                });
+    }
+
+    private long visit(List<byte[]> names, ToLongFunction<List<byte[]>> visitor) {
+        long sum = 0;
+        long bytes = 0;
+        int start = 0;
+        for (int end = 1; end <= names.size(); end++) {
+            bytes += names.get(end - 1).length;
+            if (end == names.size() || bytes >= BATCH_NAME_BYTES_MAX) {
+                sum += visitor.applyAsLong(names.subList(start, end));
+                start = end;
+                bytes = 0;
+            }
+        }
+        return sum;
+    }
+
+    /**
+     * Reads keys in as many parts as their values' sizes require.
+     *
+     * @param read gets no pager for a key whose first page is too large
+     * @return the sum of the visitor's results
+     */
+    <T> long inParts(
+            List<KeyReader.TypedKey> keys,
+            Pager pager,
+            BiFunction<List<KeyReader.TypedKey>, @Nullable Pager, List<T>> read,
+            ToLongFunction<List<T>> visitor) {
+        long sum = 0;
+        for (int done = 0; done < keys.size(); ) {
+            List<KeyReader.TypedKey> rest = keys.subList(done, keys.size());
+            IntFunction<List<T>> first =
+                    count -> read.apply(rest.subList(0, Math.min(count, rest.size())), pager);
+            List<T> part;
+            try {
+                part = progress.retry(() -> pager.next(first));
+            } catch (Refusal _) {
+                part = progress.retry(() -> read.apply(rest.subList(0, 1), null));
+            }
+            sum += visitor.applyAsLong(part);
+            done += part.size();
+            progress.advance(part.size());
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.logkv.cli.migrate;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** A cursor over an ordered sequence whose pages are requested after their last element. */
+final class Paged<T> {
+
+    /** Reads pages. */
+    interface Source<T> {
+
+        /** Returns up to this many elements after one, or from the start if that is null. */
+        List<T> read(@Nullable T after, int count, Pager pager);
+    }
+
+    private final Source<T> source;
+    private final Pager pager;
+    private final Progress progress;
+    private final Deque<T> page = new ArrayDeque<>();
+    private @Nullable T last;
+    private boolean isLastPage;
+
+    Paged(Pager pager, Progress progress, Source<T> source) {
+        this.pager = pager;
+        this.progress = progress;
+        this.source = source;
+    }
+
+    /** Returns the next element without consuming it, or null at the end. */
+    @Nullable T peek() {
+        if (page.isEmpty() && !isLastPage) {
+            progress.advance(0);
+            page.addAll(pager.next(this::read));
+            last = page.peekLast();
+        }
+        return page.peekFirst();
+    }
+
+    /** Returns the next element, or null at the end. */
+    @Nullable T next() {
+        return peek() == null ? null : page.removeFirst();
+    }
+
+    /** Consumes and returns the elements that have been read ahead. */
+    List<T> restOfPage() {
+        List<T> rest = List.copyOf(page);
+        page.clear();
+        return rest;
+    }
+
+    private List<T> read(int count) {
+        List<T> elements = source.read(last, count, pager);
+        isLastPage = elements.size() < count;
+        return elements;
+    }
+
+    /** Consumes both sequences until they differ, and returns whether they are equal. */
+    boolean matches(Paged<T> other, BiPredicate<T, T> isEqual) {
+        while (true) {
+            T mine = next();
+            T theirs = other.next();
+            if (mine == null || theirs == null) {
+                return mine == null && theirs == null;
+            }
+            if (!isEqual.test(mine, theirs)) {
+                return false;
+            }
+        }
+    }
+}

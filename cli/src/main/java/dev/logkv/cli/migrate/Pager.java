@@ -1,0 +1,65 @@
+package dev.logkv.cli.migrate;
+
+import java.util.function.IntFunction;
+
+/**
+ * Chooses how many elements to read at once, so that pages have a bounded size in bytes. The count
+ * follows the sizes of earlier pages. A page that is too large all the same is abandoned while it
+ * arrives, and requested again with fewer elements.
+ */
+final class Pager {
+
+    /** The limit for a page of one element. Verification holds it twice. */
+    static final long ELEMENT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
+
+    private static final long PAGE_BYTES = 512 << 10;
+
+    /** Tiny elements take about four times as much heap as they do in a reply. */
+    private static final long PAGE_BYTES_MAX = 4 * PAGE_BYTES;
+
+    private static final int FIRST_COUNT = 256;
+
+    private final int countMax;
+    private int count;
+    private long bytes;
+
+    Pager() {
+        this(4096);
+    }
+
+    Pager(int countMax) {
+        this.countMax = countMax;
+        count = Math.min(FIRST_COUNT, countMax);
+    }
+
+    /**
+     * Reads a page.
+     *
+     * @param read takes the count, and passes this pager to {@link Deployment#run}
+     * @throws Refusal if even one element is too large
+     */
+    <T> T next(IntFunction<T> read) {
+        while (true) {
+            bytes = 1;
+            try {
+                T page = read.apply(count);
+                count = Math.clamp(count * PAGE_BYTES / bytes, 1, Math.min(2 * count, countMax));
+                return page;
+            } catch (Refusal e) {
+                if (!e.isAboutSize() || count == 1) {
+                    throw e;
+                }
+                count = Math.max(1, count / 8);
+            }
+        }
+    }
+
+    long bytesMax() {
+        return count == 1 ? ELEMENT_BYTES_MAX : PAGE_BYTES_MAX;
+    }
+
+    /** Records the size of a pipeline's replies. */
+    void received(long replyBytes) {
+        bytes = Math.max(bytes, replyBytes);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.console.Streams;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Shows a bar on a terminal, or else a line every few seconds. It also notices Ctrl-C, and retries
+ * work that makes no progress because of an {@link Outage}.
+ */
+final class Progress implements AutoCloseable {
+
+    private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
+
+    /** So that one attempt that takes longer than the timeout does not use it up. */
+    private static final int ATTEMPTS_MIN = 3;
+
+    private final Streams streams;
+    private final boolean isQuiet;
+    private final boolean printsLines;
+    private final Duration timeout;
+    private final LongSupplier readBytes;
+    private final Pace pace = Pace.REAL;
+    private ProgressBar bar = ProgressBar.none();
+    private String label = "";
+    private long total;
+    private long done;
+    private long startBytes;
+    private long lineNanos;
+
+    Progress(Streams streams, boolean isQuiet, Duration timeout, LongSupplier readBytes) {
+        this.streams = streams;
+        this.isQuiet = isQuiet;
+        this.timeout = timeout;
+        this.readBytes = readBytes;
+        printsLines = !isQuiet && !streams.isWatched();
+    }
+
+    /**
+     * Starts a phase.
+     *
+     * @param keys its number of keys, or {@link ProgressBar#UNKNOWN}
+     */
+    void begin(String phase, long keys) {
+        bar.close();
+        if (!isQuiet) {
+            bar = ProgressBar.on(streams, phase, keys, count -> Humanize.count(count) + " keys");
+        }
+        label = phase;
+        total = keys;
+        done = 0;
+        startBytes = readBytes.getAsLong();
+        lineNanos = pace.nanos();
+    }
+
+    /** Counts finished keys; 0 for a page of a large one. */
+    void advance(long keys) {
+        streams.checkInterrupted();
+        done += keys;
+        bar.update(done);
+        if (printsLines && pace.hasPassed(LINE_INTERVAL, lineNanos)) {
+            lineNanos = pace.nanos();
+            String whole = total < done ? "" : " of " + Humanize.count(total);
+            String read = Humanize.bytes(readBytes.getAsLong() - startBytes);
+            streams.say(label + ": " + Humanize.count(done) + whole + " keys, " + read + " read");
+        }
+    }
+
+    /** Prints a line unless the command is quiet. */
+    void say(String message) {
+        if (!isQuiet) {
+            warn(message);
+        }
+    }
+
+    void warn(String message) {
+        bar.close();
+        streams.say(message);
+    }
+
+    /** Runs work that is safe to repeat from its start, until it succeeds or the timeout ends. */
+    <T> T retry(Supplier<T> work) {
+        long failedNanos = 0;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return work.get();
+            } catch (Outage e) {
+                if (attempt == 1) {
+                    failedNanos = pace.nanos();
+                    say(e.getMessage() + "; retrying");
+                } else if (attempt >= ATTEMPTS_MIN && pace.hasPassed(timeout, failedNanos)) {
+                    throw CommandFailure.unusable(String.valueOf(e.getMessage()));
+                }
+                streams.checkInterrupted();
+                pace.pause();
+            }
+        }
+    }
+
+    /** Like {@link #retry}, for work without a result. */
+    void repeat(Runnable work) {
+        retry(
+                () -> {
+                    work.run();
+                    return true;
+                });
+    }
+
+    @Override
+    public void close() {
+        bar.close();
+    }
+}

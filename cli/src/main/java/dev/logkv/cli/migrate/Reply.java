@@ -1,0 +1,98 @@
+package dev.logkv.cli.migrate;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A RESP2 reply. If it is an error, all accessors but {@link #refusal} throw it.
+ *
+ * @param value bytes, a number, a list of such values, a {@link Refusal}, or null
+ */
+record Reply(@Nullable Object value) {
+
+    @Nullable Refusal refusal() {
+        return value instanceof Refusal refusal ? refusal : null;
+    }
+
+    /** Throws the error, if it is one. */
+    void check() {
+        if (value instanceof Refusal refusal) {
+            throw refusal;
+        }
+    }
+
+    boolean isNull() {
+        check();
+        return value == null;
+    }
+
+    byte[] bytes() {
+        return as(byte[].class);
+    }
+
+    String text() {
+        return value instanceof Long number
+                ? number.toString()
+                : new String(bytes(), StandardCharsets.UTF_8);
+    }
+
+    long number() {
+        return value instanceof Long number ? number : Long.parseLong(text());
+    }
+
+    List<Reply> list() {
+        List<?> elements = as(List.class);
+        return elements.stream().map(Reply::new).toList();
+    }
+
+    Reply at(int index) {
+        return new Reply(as(List.class).get(index));
+    }
+
+    List<byte[]> strings() {
+        List<?> elements = as(List.class);
+        return elements.stream().map(element -> new Reply(element).bytes()).toList();
+    }
+
+    /** Reads a list of alternating names and values. Null values are left out. */
+    Map<String, Reply> fields() {
+        List<Reply> elements = list();
+        Map<String, Reply> fields = new HashMap<>();
+        for (int i = 0; i + 1 < elements.size(); i += 2) {
+            if (!elements.get(i + 1).isNull()) {
+                fields.put(elements.get(i).text(), elements.get(i + 1));
+            }
+        }
+        return fields;
+    }
+
+    /** Returns a value of a list of alternating names and values. */
+    Reply field(String name) {
+        return fields().getOrDefault(name, new Reply(null));
+    }
+
+    /** Reads the reply to {@code INFO}. */
+    Map<String, String> info() {
+        return text().lines()
+                .map(line -> line.split(":", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (a, _) -> a));
+    }
+
+    /** Reads the reply to {@code TIME} as epoch milliseconds. */
+    long millis() {
+        return at(0).number() * 1000 + at(1).number() / 1000;
+    }
+
+    private <T> T as(Class<T> type) {
+        check();
+        if (!type.isInstance(value)) {
+            throw new Refusal("a server's reply has an unexpected form");
+        }
+        return type.cast(value);
+    }
+}

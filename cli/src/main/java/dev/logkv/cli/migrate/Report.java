@@ -1,0 +1,162 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.console.Humanize;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** The result of a migration. Every problem is printed at once, and only the first are kept. */
+final class Report {
+
+    /** The kinds of problems. Their names are in the JSON output. */
+    enum Kind {
+        NOT_COPIED("not copied"),
+        /** Copied, but it does not behave as in the source. */
+        DEGRADED("copied with a loss"),
+        DIFFERS("differs"),
+        NOT_IDLE("not idle");
+
+        private final String words;
+
+        Kind(String words) {
+            this.words = words;
+        }
+    }
+
+    private static final int LISTED_MAX = 1000;
+
+    /** Beyond this many problems, a key may be reported by both the copy and the verification. */
+    private static final int REMEMBERED_MAX = 50_000;
+
+    private record Problem(
+            Kind kind,
+            @Nullable Integer database,
+            @Nullable String bucket,
+            @Nullable String key,
+            String reason) {}
+
+    private record Mark(Kind kind, UUID subject) {}
+
+    private final Progress progress;
+    private final long startNanos = System.nanoTime();
+    private final List<Problem> listed = new ArrayList<>();
+    private final Set<Mark> reported = new HashSet<>();
+    private long problemCount;
+    long copiedKeys;
+    long verifiedKeys;
+    long copiedEntries;
+    long verifiedEntries;
+    long clockShiftMillis;
+
+    Report(Progress progress) {
+        this.progress = progress;
+    }
+
+    /** Reports a problem, unless it repeats or follows from an earlier one. */
+    void add(Kind kind, Subject subject, String reason) {
+        if (!subject.equals(Subject.SOURCE) && !isNew(kind, subject.digest())) {
+            return;
+        }
+        problemCount++;
+        progress.warn(kind.words + ": " + subject + ": " + reason);
+        if (listed.size() < LISTED_MAX) {
+            listed.add(
+                    new Problem(
+                            kind,
+                            subject.database(),
+                            show(subject.bucket()),
+                            show(subject.key()),
+                            reason));
+        }
+    }
+
+    private boolean isNew(Kind kind, UUID subject) {
+        var mark = new Mark(kind, subject);
+        if (reported.contains(mark) || reported.contains(new Mark(Kind.NOT_COPIED, subject))) {
+            return false;
+        }
+        if (reported.size() < REMEMBERED_MAX) {
+            reported.add(mark);
+        }
+        return true;
+    }
+
+    private static @Nullable String show(byte @Nullable [] name) {
+        return name == null ? null : Subject.show(name);
+    }
+
+    long problemCount() {
+        return problemCount;
+    }
+
+    boolean hasProblems() {
+        return problemCount > 0;
+    }
+
+    String summary() {
+        return "copied %s and verified %s in %s; %s"
+                .formatted(
+                        amount(copiedKeys, copiedEntries),
+                        amount(verifiedKeys, verifiedEntries),
+                        Humanize.time(System.nanoTime() - startNanos),
+                        hasProblems()
+                                ? "the target is not a complete copy: "
+                                        + count(problemCount, "problem", "problems")
+                                : "no differences");
+    }
+
+    private String amount(long keys, long entries) {
+        return count(keys, "key", "keys")
+                + (copiedEntries == 0
+                        ? ""
+                        : " (and " + count(entries, "bucket entry", "bucket entries") + ")");
+    }
+
+    static String count(long count, String one, String many) {
+        return Humanize.count(count) + " " + (count == 1 ? one : many);
+    }
+
+    String json() {
+        var text = new StringWriter();
+        try (JsonGenerator json =
+                new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
+            json.writeStartObject();
+            json.writeBooleanProperty("complete", !hasProblems());
+            json.writeNumberProperty("copiedKeys", copiedKeys);
+            json.writeNumberProperty("verifiedKeys", verifiedKeys);
+            json.writeNumberProperty("copiedBucketEntries", copiedEntries);
+            json.writeNumberProperty("verifiedBucketEntries", verifiedEntries);
+            json.writeNumberProperty("clockShiftMillis", clockShiftMillis);
+            json.writeNumberProperty("problemCount", problemCount);
+            json.writeArrayPropertyStart("problems");
+            listed.forEach(problem -> write(json, problem));
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+        return text.toString();
+    }
+
+    private static void write(JsonGenerator json, Problem problem) {
+        json.writeStartObject();
+        json.writeStringProperty("kind", problem.kind().name().toLowerCase(Locale.ROOT));
+        if (problem.database() != null) {
+            json.writeNumberProperty("database", problem.database());
+        }
+        if (problem.bucket() != null) {
+            json.writeStringProperty("bucket", problem.bucket());
+        }
+        if (problem.key() != null) {
+            json.writeStringProperty("key", problem.key());
+        }
+        json.writeStringProperty("reason", problem.reason());
+        json.writeEndObject();
+    }
+}

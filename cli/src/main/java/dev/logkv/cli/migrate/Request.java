@@ -1,0 +1,59 @@
+package dev.logkv.cli.migrate;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.args.Rawable;
+
+/** A command with its arguments, and the key or bucket that routes it in a cluster. */
+final class Request {
+
+    /** What a LogKV server counts for each argument, besides its length. */
+    private static final int ARGUMENT_OVERHEAD_BYTES = 32;
+
+    final byte[] route;
+    private final List<byte[]> words = new ArrayList<>();
+    private long bytes;
+
+    private Request(byte[] route) {
+        this.route = route;
+    }
+
+    /** Returns a command whose first argument is its key. */
+    static Request of(String command, byte[] key, Object... arguments) {
+        return new Request(key).add(command, key).add(arguments);
+    }
+
+    /** Returns any command, for the node that has a key. */
+    static Request near(byte[] key, Object... words) {
+        return new Request(key).add(words);
+    }
+
+    /** Appends byte arrays as they are, and other objects as text. */
+    Request add(Object... arguments) {
+        for (Object argument : arguments) {
+            byte[] word =
+                    argument instanceof byte[] raw
+                            ? raw
+                            : argument.toString().getBytes(StandardCharsets.UTF_8);
+            words.add(word);
+            bytes += word.length + ARGUMENT_OVERHEAD_BYTES;
+        }
+        return this;
+    }
+
+    /** Returns the memory that a server needs to receive it. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns it in Jedis's form, without copying the arguments. */
+    CommandArguments arguments() {
+        var arguments = new CommandArguments(words::getFirst);
+        for (byte[] word : words.subList(1, words.size())) {
+            arguments.add((Rawable) () -> word);
+        }
+        return arguments;
+    }
+}

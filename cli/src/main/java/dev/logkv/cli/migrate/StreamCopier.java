@@ -1,0 +1,164 @@
+package dev.logkv.cli.migrate;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.cli.migrate.StreamReader.Entry;
+import dev.logkv.cli.migrate.StreamReader.EntryId;
+import dev.logkv.cli.migrate.StreamReader.Group;
+import dev.logkv.cli.migrate.StreamReader.Pending;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Copies one stream with its consumer groups.
+ *
+ * <p>{@code XCLAIM} can only make an existing entry pending. For a pending entry whose message was
+ * deleted or trimmed, a placeholder is therefore added in its place, claimed, and removed again.
+ */
+@SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
+final class StreamCopier {
+
+    /** How many pending entries of all groups together are held in memory. */
+    private static final int PENDING_COUNT_MAX = 16_384;
+
+    /** How many placeholders one command trims, to stay within the target's limit for a write. */
+    private static final int TRIM_COUNT = 1000;
+
+    private final Job job;
+    private final byte[] key;
+    private final Writes writes;
+    private final StreamReader source;
+    private final List<Group> groups;
+    private long entryCount;
+
+    /** The placeholders before the first entry. */
+    private long leadingCount;
+
+    private long innerCount;
+
+    StreamCopier(Job job, byte[] key, Writes writes) {
+        this.job = job;
+        this.key = key;
+        this.writes = writes;
+        source = new StreamReader(job.source(), key, job.progress());
+        groups = source.groups();
+    }
+
+    void run() {
+        Map<String, String> counters = source.counters();
+        // The only way to create a stream without an entry.
+        group("CREATE", "create", "0", "MKSTREAM");
+        group("DESTROY", "create");
+        merge(this::addEntry, this::addPlaceholder);
+        groups.forEach(this::copyGroup);
+        removePlaceholders();
+        Request setId =
+                Request.of("XSETID", key, requireNonNull(counters.get(StreamReader.LAST_ID)));
+        String added = counters.get(StreamReader.ENTRIES_ADDED);
+        String deleted = counters.get(StreamReader.MAX_DELETED_ID);
+        if (added != null && deleted != null) {
+            setId.add("ENTRIESADDED", added, "MAXDELETEDID", deleted);
+        }
+        writes.add(setId);
+        // Last, because a server may limit it to the number of entries that were added.
+        for (Group group : groups) {
+            Long read = group.entriesRead();
+            if (read != null) {
+                group("SETID", group.name().array(), group.lastDelivered(), "ENTRIESREAD", read);
+            }
+        }
+    }
+
+    /** Visits the entries, and the pending ids without an entry, in the order of their ids. */
+    private void merge(Consumer<Entry> present, Consumer<EntryId> deleted) {
+        var pending =
+                new PriorityQueue<Paged<Pending>>(Comparator.comparing(StreamCopier::firstId));
+        for (Group group : groups) {
+            var pager = new Pager(Math.max(1, PENDING_COUNT_MAX / groups.size()));
+            offer(pending, source.pending(group, pager));
+        }
+        Paged<Entry> entries = source.entries();
+        EntryId last = null;
+        while (true) {
+            Entry entry = entries.peek();
+            Paged<Pending> first = pending.peek();
+            if (entry != null && (first == null || entry.id().compareTo(firstId(first)) <= 0)) {
+                present.accept(entry);
+                last = entry.id();
+                entries.next();
+            } else if (first != null) {
+                EntryId id = firstId(first);
+                if (!id.equals(last)) {
+                    deleted.accept(id);
+                }
+                last = id;
+                pending.remove().next();
+                offer(pending, first);
+            } else {
+                return;
+            }
+        }
+    }
+
+    private static EntryId firstId(Paged<Pending> pending) {
+        return requireNonNull(pending.peek()).id();
+    }
+
+    private static void offer(Queue<Paged<Pending>> queue, Paged<Pending> pending) {
+        if (pending.peek() != null) {
+            queue.add(pending);
+        }
+    }
+
+    private void addEntry(Entry entry) {
+        Request add = Request.of("XADD", key, entry.id());
+        entry.fields().forEach(field -> add.add(field.array()));
+        writes.add(add);
+        entryCount++;
+    }
+
+    private void addPlaceholder(EntryId id) {
+        writes.add(Request.of("XADD", key, id, "", ""));
+        if (entryCount == 0) {
+            leadingCount++;
+        } else {
+            innerCount++;
+        }
+    }
+
+    private void copyGroup(Group group) {
+        byte[] name = group.name().array();
+        group("CREATE", name, group.lastDelivered());
+        source.consumers(group)
+                .forEach(consumer -> group("CREATECONSUMER", name, consumer.array()));
+        Paged<Pending> all = source.pending(group, new Pager());
+        for (Pending pending = all.next(); pending != null; pending = all.next()) {
+            writes.add(
+                    Request.of("XCLAIM", key, name, pending.consumer().array(), 0, pending.id())
+                            .add("TIME", job.clocks().translate(key, pending.time()))
+                            .add("RETRYCOUNT", pending.deliveries(), "FORCE", "JUSTID"));
+        }
+    }
+
+    /**
+     * The leading ones are trimmed, because {@code XDEL} would set the largest deleted id, which
+     * {@code XSETID} cannot reset to 0-0.
+     */
+    private void removePlaceholders() {
+        for (long left = leadingCount; left > 0; ) {
+            left = Math.max(0, left - TRIM_COUNT);
+            writes.add(Request.of("XTRIM", key, "MAXLEN", entryCount + innerCount + left));
+        }
+        if (innerCount > 0) {
+            merge(_ -> {}, id -> writes.add(Request.of("XDEL", key, id)));
+        }
+    }
+
+    private void group(String subcommand, Object... arguments) {
+        writes.add(Request.near(key, "XGROUP", subcommand, key).add(arguments));
+    }
+}

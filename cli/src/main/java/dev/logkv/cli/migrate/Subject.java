@@ -1,0 +1,74 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.console.KeyText;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What a problem concerns: a key, a database, a bucket, an entry of one, or else the source. */
+@SuppressWarnings("ArrayRecordComponent") // compared by digest
+record Subject(@Nullable Integer database, byte @Nullable [] bucket, byte @Nullable [] key) {
+
+    static final Subject SOURCE = new Subject(null, null, null);
+
+    private static final int SHOWN_BYTES_MAX = 256;
+
+    /** Quotes, and characters that are invisible or change the direction or the line. */
+    private static final Pattern MISLEADING = Pattern.compile("['\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+    static Subject database(int index) {
+        return new Subject(index, null, null);
+    }
+
+    static Subject key(int database, byte[] key) {
+        return new Subject(database, null, key);
+    }
+
+    static Subject bucket(byte[] name) {
+        return new Subject(null, name, null);
+    }
+
+    static Subject entry(byte[] bucket, byte[] key) {
+        return new Subject(null, bucket, key);
+    }
+
+    static String quote(byte[] name) {
+        return "'" + show(name) + "'";
+    }
+
+    /** Returns a name in a form that is safe for a terminal. A long one is cut. */
+    static String show(byte[] name) {
+        String text =
+                KeyText.show(Arrays.copyOf(name, Math.min(name.length, SHOWN_BYTES_MAX)), false);
+        HexFormat escapes = HexFormat.of().withPrefix("\\\\x");
+        return MISLEADING
+                        .matcher(text)
+                        .replaceAll(
+                                c -> escapes.formatHex(c.group().getBytes(StandardCharsets.UTF_8)))
+                + (name.length > SHOWN_BYTES_MAX ? "..." : "");
+    }
+
+    /** Returns a short value that identifies it. */
+    UUID digest() {
+        byte[] place = (place() + (key == null ? "" : "/")).getBytes(StandardCharsets.UTF_8);
+        byte[] name = key == null ? new byte[0] : key;
+        return UUID.nameUUIDFromBytes(
+                ByteBuffer.allocate(place.length + name.length).put(place).put(name).array());
+    }
+
+    private String place() {
+        if (bucket != null) {
+            return "bucket " + quote(bucket);
+        }
+        return database == null ? "the source" : "database " + database;
+    }
+
+    @Override
+    public String toString() {
+        return key == null ? place() : "key " + quote(key) + " of " + place();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.server.client.Endpoint;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.util.JedisClusterCRC16;
+
+/**
+ * Which master has which slots. A standalone server has them all.
+ *
+ * @param owners the master of each range of slots, by its first slot
+ * @param members the client ports of masters and replicas, with their node ids in a cluster
+ */
+record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> members) {
+
+    static Topology standalone(Endpoint server) {
+        return new Topology(new TreeMap<>(Map.of(0, server)), Map.of());
+    }
+
+    /**
+     * Reads the reply to {@code CLUSTER SLOTS}.
+     *
+     * @param asked the node that gave it
+     */
+    static Topology of(Reply slots, Endpoint asked, Login login) {
+        NavigableMap<Integer, Endpoint> owners = new TreeMap<>();
+        Map<Endpoint, String> members = new LinkedHashMap<>();
+        long covered = 0;
+        for (Reply range : slots.list()) {
+            List<Reply> parts = range.list();
+            covered += parts.get(1).number() - parts.get(0).number() + 1;
+            owners.put((int) parts.get(0).number(), endpoint(parts.get(2), asked, login));
+            for (Reply node : parts.subList(2, parts.size())) {
+                members.put(endpoint(node, asked, login), node.at(2).text());
+            }
+        }
+        if (covered != Protocol.CLUSTER_HASHSLOTS) {
+            throw new Outage("some slots of the " + login.side + " have no master", null);
+        }
+        return new Topology(owners, members);
+    }
+
+    /** A node may not know its own address. Certificates usually have the host name, if any. */
+    private static Endpoint endpoint(Reply node, Endpoint asked, Login login) {
+        Reply host = node.at(0);
+        if (login.tls != null && node.list().size() > 3) {
+            host = node.at(3).fields().getOrDefault("hostname", host);
+        }
+        boolean isKnown = !host.isNull() && !host.text().isEmpty() && !host.text().equals("?");
+        return new Endpoint(isKnown ? host.text() : asked.host(), (int) node.at(1).number());
+    }
+
+    boolean isCluster() {
+        return !members.isEmpty();
+    }
+
+    List<Endpoint> masters() {
+        return owners.values().stream().distinct().toList();
+    }
+
+    int slot(byte[] key) {
+        return isCluster() ? JedisClusterCRC16.getSlot(key) : 0;
+    }
+
+    Endpoint owner(int slot) {
+        return Objects.requireNonNull(owners.floorEntry(slot)).getValue();
+    }
+}

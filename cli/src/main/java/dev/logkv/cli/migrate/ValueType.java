@@ -1,0 +1,169 @@
+package dev.logkv.cli.migrate;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The types whose values are flat sequences of elements, with the commands for each. */
+enum ValueType {
+    STRING("GETRANGE", "SETRANGE", "STRLEN", "", 1),
+    LIST("LRANGE", "RPUSH", "LLEN", "", 1),
+    HASH("HSCAN", "HSET", "HLEN", "HMGET", 2),
+    SET("SSCAN", "SADD", "SCARD", "SMISMEMBER", 1),
+    ZSET("ZSCAN", "ZADD", "ZCARD", "ZMSCORE", 2);
+
+    /** The cursor of the first page. */
+    static final String START = "0";
+
+    /** The bytes of a string that count as one element of a page. */
+    private static final int STRING_UNIT_BYTES = 128;
+
+    /** Far below any server's limit for one command, even if each element is stored twice. */
+    private static final long REQUEST_BYTES = 64 << 10;
+
+    /**
+     * A part of a value.
+     *
+     * @param items one range of a string, elements, or members that alternate with their values
+     * @param next the cursor of the next page, or null
+     */
+    record Page(String cursor, List<byte[]> items, @Nullable String next) {}
+
+    private final String read;
+    private final String write;
+    private final String length;
+    private final String lookup;
+
+    /** The items per element. */
+    private final int width;
+
+    ValueType(String read, String write, String length, String lookup, int width) {
+        this.read = read;
+        this.write = write;
+        this.length = length;
+        this.lookup = lookup;
+        this.width = width;
+    }
+
+    /** Returns the type for a reply to {@code TYPE}, or null. */
+    static @Nullable ValueType named(String name) {
+        return switch (name) {
+            case "string" -> STRING;
+            case "list" -> LIST;
+            case "hash" -> HASH;
+            case "set" -> SET;
+            case "zset" -> ZSET;
+            default -> null;
+        };
+    }
+
+    /** Returns whether a cursor is an index, and so means the same on both sides. */
+    boolean isIndexed() {
+        return this == STRING || this == LIST;
+    }
+
+    Request length(byte[] key) {
+        return Request.of(length, key);
+    }
+
+    Request read(byte[] key, String cursor, int count) {
+        return isIndexed()
+                ? Request.of(read, key, cursor, Long.parseLong(cursor) + span(count) - 1)
+                : Request.of(read, key, cursor, "COUNT", count);
+    }
+
+    /** Reads the reply to {@link #read}. */
+    Page page(Reply reply, String cursor, int count) {
+        if (!isIndexed()) {
+            String next = reply.at(0).text();
+            return new Page(cursor, reply.at(1).strings(), next.equals(START) ? null : next);
+        }
+        List<byte[]> items = this == STRING ? List.of(reply.bytes()) : reply.strings();
+        int size = this == STRING ? items.getFirst().length : items.size();
+        return new Page(
+                cursor,
+                items,
+                size < span(count) ? null : Long.toString(Long.parseLong(cursor) + size));
+    }
+
+    private int span(int count) {
+        return this == STRING ? count * STRING_UNIT_BYTES : count;
+    }
+
+    /** Returns the commands that add a page to a key. */
+    List<Request> write(byte[] key, Page page) {
+        List<byte[]> items = page.items();
+        return switch (this) {
+            case STRING -> List.of(Request.of(write, key, page.cursor(), items.getFirst()));
+            case ZSET -> split(write, key, items, i -> List.of(items.get(i + 1), items.get(i)));
+            default -> split(write, key, items, i -> items.subList(i, i + width));
+        };
+    }
+
+    /** Returns the commands that look up the members of a page. */
+    List<Request> lookUp(byte[] key, Page page) {
+        return split(lookup, key, page.items(), i -> List.of(page.items().get(i)));
+    }
+
+    private List<Request> split(
+            String command, byte[] key, List<byte[]> items, IntFunction<List<byte[]>> arguments) {
+        List<Request> requests = new ArrayList<>();
+        for (int i = 0; i < items.size(); i += width) {
+            List<byte[]> element = arguments.apply(i);
+            long bytes = -key.length;
+            for (byte[] argument : element) {
+                bytes += argument.length;
+            }
+            if (requests.isEmpty() || requests.getLast().bytes() + bytes > REQUEST_BYTES) {
+                requests.add(Request.of(command, key));
+            }
+            requests.getLast().add(element.toArray());
+        }
+        return requests;
+    }
+
+    /** Returns whether the replies to {@link #lookUp} have all elements of the page. */
+    boolean isFound(Page page, List<Reply> replies) {
+        Iterator<Reply> found = replies.stream().flatMap(reply -> reply.list().stream()).iterator();
+        for (int i = 0; i < page.items().size(); i += width) {
+            Reply reply = found.next();
+            boolean isEqual =
+                    this == SET
+                            ? reply.number() == 1
+                            : !reply.isNull()
+                                    && value(reply.bytes()).equals(value(page.items().get(i + 1)));
+            if (!isEqual) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns a page in a form that is equal for equal content. */
+    Object content(Page page) {
+        List<byte[]> items = page.items();
+        if (isIndexed()) {
+            return items.stream().map(ByteBuffer::wrap).toList();
+        }
+        Map<ByteBuffer, Object> members = new HashMap<>();
+        for (int i = 0; i < items.size(); i += width) {
+            members.put(ByteBuffer.wrap(items.get(i)), value(items.get(i + width - 1)));
+        }
+        return members;
+    }
+
+    /** Servers print the same score in different ways, and adding 0 turns -0 into 0. */
+    private Object value(byte[] item) {
+        if (this != ZSET) {
+            return ByteBuffer.wrap(item);
+        }
+        String score = new String(item, StandardCharsets.US_ASCII);
+        return Double.parseDouble(score.replace("inf", "Infinity")) + 0.0;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.logkv.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cli.Cli;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code migrate} from and to {@code redis-server}. */
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+class RedisMigrateTest {
+
+    @RegisterExtension final Servers servers = new Servers();
+    @TempDir Path temp;
+
+    @Test
+    void migrate_throughEveryKindOfServer_keepsEverything() throws Exception {
+        Server first = servers.redis(temp);
+        List<String> keys = Samples.fill(first);
+        Samples.fillStreams(first);
+        List<Server> cluster = servers.redisCluster(temp);
+
+        Server source = first;
+        for (Server target : List.of(cluster.getFirst(), servers.redis(temp))) {
+            Servers.assertMigrates(source, target);
+
+            Samples.assertEqual(first, target, keys);
+            Samples.assertEqualStreams(first, target);
+            source = target;
+        }
+        assertThat(Servers.migrate(cluster.getFirst(), cluster.getLast(), "--replace").err())
+                .contains("are the same server or cluster");
+    }
+
+    @Test
+    void migrate_asAUserThatCanOnlyRead_works() throws Exception {
+        Server source = servers.redis(temp);
+        Samples.fill(source);
+        Samples.fillStreams(source);
+        source.run("ACL SETUSER reader on >hush ~* +@read +@connection +info +time +function|list");
+        Path password = Files.writeString(temp.resolve("password"), "hush");
+
+        Cli.Result result =
+                Cli.run(
+                        "migrate",
+                        source.url().replace("//", "//reader@"),
+                        servers.redis(temp).url(),
+                        "--source-password-file=" + password);
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+    }
+
+    @Test
+    void migrate_whatTheTargetLacks_isNamed() throws Exception {
+        Server source = servers.redis(temp).run("PFADD hll a", "SELECT 2", "SET k v");
+        source.call(
+                "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() end)");
+        Server cluster = servers.redisCluster(temp).getFirst();
+
+        Cli.Result toLogkv = Servers.migrate(source, servers.logkv());
+        Cli.Result toCluster = Servers.migrate(source, cluster);
+        Cli.Result buckets =
+                Servers.migrate(servers.logkv().run("KV.PUT b k v"), cluster, "--replace");
+
+        assertThat(List.of(toLogkv, toCluster, buckets)).map(Cli.Result::exitCode).containsOnly(1);
+        assertThat(toLogkv.err()).contains("the function library 'lib'", "'hll' of database 0");
+        assertThat(toCluster.err())
+                .contains("not copied: database 2: 1 key;")
+                .doesNotContain("hll");
+        assertThat(buckets.err()).contains("not copied: bucket 'b': only LogKV has buckets");
+    }
+
+    @Test
+    void migrate_betweenAMasterAndItsReplica_isRefused() throws Exception {
+        Server master = servers.redis(temp, "--repl-diskless-sync-delay", "0").run("SET k v");
+        Server replica = servers.redis(temp, "--replicaof", "127.0.0.1", "" + master.port);
+        Servers.await(() -> replica.text("GET k").equals("v"));
+
+        assertThat(Servers.migrate(replica, master, "--replace").exitCode()).isEqualTo(2);
+        assertThat(Servers.migrate(master, replica, "--replace").exitCode()).isEqualTo(2);
+        Servers.assertMigrates(replica, servers.logkv());
+    }
+
+    @Test
+    void migrate_toAFullRedis_stopsAndSaysHowToRepeat() throws Exception {
+        Cli.Result result =
+                Servers.migrate(
+                        servers.logkv().run("SET k v"), servers.redis(temp, "--maxmemory", "1"));
+
+        assertThat(result.exitCode()).isEqualTo(4);
+        assertThat(result.err()).contains("OOM", "repeat the command with --replace");
+    }
+}

@@ -1,0 +1,153 @@
+package dev.logkv.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.LogKV;
+import dev.logkv.build.ChildJvm;
+import dev.logkv.cli.Cli;
+import dev.logkv.cli.Main;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+
+/** Starts servers for a test, and stops them after it. */
+final class Servers implements AfterEachCallback {
+
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+
+    static Cli.Result migrate(Server source, Server target, Object... options) {
+        Stream<Object> command = Stream.of("migrate", source.url(), target.url());
+        return Cli.run(Stream.concat(command, Stream.of(options)).toArray());
+    }
+
+    static void assertMigrates(Server source, Server target, Object... options) {
+        Cli.Result result = migrate(source, target, options);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+    }
+
+    Server logkv() {
+        return logkv(ServerOptions.builder());
+    }
+
+    Server logkv(ServerOptions.Builder options) {
+        LogKVServer server =
+                keep(LogKVServer.start(keep(LogKV.inMemory()), options.port(0).build()));
+        return keep(new Server(server.address().getPort()));
+    }
+
+    /** Starts the nodes of a LogKV cluster in child JVMs. */
+    List<Server> logkvCluster(Path directory, int nodeCount, int shards) throws Exception {
+        List<String> options = List.of("-Xmx256m", "--sun-misc-unsafe-memory-access=allow");
+        List<Server> nodes = new ArrayList<>();
+        while (nodes.size() < nodeCount) {
+            int port = freePort();
+            List<String> command =
+                    ChildJvm.command(System.getProperty("java.class.path"), Main.class, options);
+            command.addAll(List.of("serve", directory.resolve("node" + port).toString()));
+            command.addAll(List.of("--port=" + port, "--raft-port=" + freePort()));
+            command.addAll(
+                    nodes.isEmpty()
+                            ? List.of("--cluster-init", "--shards=" + shards)
+                            : List.of("--join=127.0.0.1:" + nodes.getFirst().port));
+            nodes.add(start(command, port));
+            await(() -> nodes.getLast().text("CLUSTER INFO").contains("cluster_state:ok"));
+        }
+        return nodes;
+    }
+
+    /** Starts the {@code redis-server} on the path, or the program that a property names. */
+    Server redis(Path directory, String... options) throws Exception {
+        int port = freePort();
+        var command =
+                new ArrayList<>(List.of(System.getProperty("logkv.redis.server", "redis-server")));
+        command.addAll(List.of("--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+        command.addAll(List.of("--dir", Files.createTempDirectory(directory, "redis").toString()));
+        command.addAll(List.of(options));
+        return start(command, port);
+    }
+
+    /** Starts a Redis Cluster of two masters. */
+    List<Server> redisCluster(Path directory) throws Exception {
+        String bus = "" + freePort();
+        Server first = redis(directory, "--cluster-enabled", "yes", "--cluster-port", bus);
+        Server second =
+                redis(directory, "--cluster-enabled", "yes", "--cluster-port", "" + freePort());
+        first.run("CLUSTER ADDSLOTSRANGE 0 8000");
+        second.run(
+                "CLUSTER ADDSLOTSRANGE 8001 16383",
+                "CLUSTER MEET 127.0.0.1 " + first.port + " " + bus);
+        for (Server node : List.of(first, second)) {
+            await(() -> node.text("CLUSTER INFO").contains("cluster_state:ok"));
+        }
+        return List.of(first, second);
+    }
+
+    /** Returns a server behind a proxy, which runs an action before it first forwards a text. */
+    Server intercept(Server server, String text, Runnable action) throws IOException {
+        return new Server(keep(new Proxy(server.port, text, action, false)).port());
+    }
+
+    /** Returns a server behind a proxy, which once withholds the replies to a text and hangs up. */
+    Server dropReply(Server server, String text) throws IOException {
+        return new Server(keep(new Proxy(server.port, text, () -> {}, true)).port());
+    }
+
+    private Server start(List<String> command, int port) throws Exception {
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        started.push(() -> process.destroyForcibly().waitFor());
+        Server server = keep(new Server(port));
+        await(
+                () -> {
+                    assertThat(process.isAlive()).as("%s is running", command).isTrue();
+                    try {
+                        return server.text("PING").equals("PONG");
+                    } catch (JedisConnectionException _) {
+                        return false;
+                    }
+                });
+        return server;
+    }
+
+    /** The test's timeout ends the wait. */
+    static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            TimeUnit.MILLISECONDS.sleep(20);
+        }
+    }
+
+    static int freePort() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        started.push(resource);
+        return resource;
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) throws Exception {
+        while (!started.isEmpty()) {
+            started.pop().close();
+        }
+    }
+}
