@@ -23,6 +23,7 @@ class ClusterMigrateTest {
         List<Server> nodes = servers.logkvCluster(temp, 3, 3);
         Server target = nodes.getLast();
         var keys = new ArrayList<>(Samples.fill(source));
+        Samples.fillStreams(source);
         // Each is larger than what one command may write.
         for (int i = 0; i < 40; i++) {
             int part = i;
@@ -36,6 +37,7 @@ class ClusterMigrateTest {
         Servers.assertMigrates(source, nodes.getFirst(), "--replace");
 
         Samples.assertEqual(source, target, keys);
+        Samples.assertEqualStreams(source, target);
         for (int i = 0; i < 8; i++) {
             String scan = "KV.SCAN bucket" + i + " WITHEXPIRY";
             assertThat(target.text(scan)).isEqualTo(source.text(scan)).contains("k" + i);

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code migrate} copies, between two LogKV servers in this JVM. */
@@ -36,6 +37,38 @@ class MigrateTest {
                 .matches("copied 712 keys and verified 712 keys in .*; no differences\n");
         Samples.assertEqual(source, target, keys);
         assertThat(target.run("SELECT 15").text("MGET k0 k699")).isEqualTo("[v0, v699]");
+    }
+
+    @Test
+    void migrate_streams_keepsCountersGroupsAndPendingEntries() {
+        Server source = servers.logkv();
+        Server target = servers.logkv();
+        Samples.fillStreams(source);
+
+        Servers.assertMigrates(source, target);
+
+        Samples.assertEqualStreams(source, target);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "XSETID events 9-9, last-generated-id differs",
+        "XGROUP SETID events late 6-1, groups differ",
+        "XGROUP DELCONSUMER events workers idle, consumers of the group 'workers' differ",
+        "XCLAIM events workers bob 0 2-1 RETRYCOUNT 9, pending entries of the group 'workers' differ"
+    })
+    void verification_ofAChangedStream_saysWhatDiffers(String change, String difference)
+            throws IOException {
+        Server source = servers.logkv().run("KV.PUT last k v");
+        Server target = servers.logkv();
+        Samples.fillStreams(source);
+
+        Cli.Result result =
+                Servers.migrate(
+                        source, servers.intercept(target, "KV.PUT", () -> target.run(change)));
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("differs: key 'events'", difference);
     }
 
     @Test

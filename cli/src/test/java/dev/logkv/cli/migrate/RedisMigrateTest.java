@@ -1,6 +1,7 @@
 package dev.logkv.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.cli.Cli;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ class RedisMigrateTest {
         List<Server> cluster = servers.redisCluster(temp);
 
         Server source = first;
-        for (Server target : List.of(cluster.getFirst(), servers.redis(temp))) {
+        for (Server target : List.of(servers.logkv(), cluster.getFirst(), servers.redis(temp))) {
             Servers.assertMigrates(source, target);
 
             Samples.assertEqual(first, target, keys);
@@ -73,6 +74,17 @@ class RedisMigrateTest {
                 .contains("not copied: database 2: 1 key;")
                 .doesNotContain("hll");
         assertThat(buckets.err()).contains("not copied: bucket 'b': only LogKV has buckets");
+    }
+
+    @Test
+    void migrate_aHashWithExpiringFields_namesTheLoss() throws Exception {
+        Server source = servers.redis(temp).run("HSET expiring a 1 b 2", "HSET plain a 1");
+        assumeTrue(source.text("HEXPIRE expiring 600 FIELDS 1 b").equals("[1]"), "needs Redis 7.4");
+
+        Cli.Result result = Servers.migrate(source, servers.logkv());
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("with a loss: key 'expiring'").doesNotContain("plain");
     }
 
     @Test
