@@ -115,6 +115,18 @@ final class Inventory {
                 .toList();
     }
 
+    /**
+     * Returns whether the user may not read every bucket, so that {@link #buckets} may omit some.
+     */
+    boolean mayHideBuckets() {
+        if (!isLogKV()) {
+            return false;
+        }
+        // Only a pattern for all buckets matches this name.
+        byte[] name = {1};
+        return deployment.call(Request.of("KV.GET", name, "")).refusal() != null;
+    }
+
     /** Returns the elements of the masters' replies to a command that they may lack or deny. */
     List<Reply> optional(Object... command) {
         return deployment.callMasters(command).stream()

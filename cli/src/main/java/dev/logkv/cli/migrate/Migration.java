@@ -81,6 +81,12 @@ final class Migration implements AutoCloseable {
                         report);
         announce(job, keyCount, buckets.size());
         reportDefinitions();
+        if (from.mayHideBuckets()) {
+            report.add(
+                    Kind.NOT_COPIED,
+                    Subject.SOURCE,
+                    "any buckets that its user may not read; grant bucket%R~*");
+        }
         hasWritten = true;
         if (isOccupied) {
             progress.repeat(() -> empty(replaced));

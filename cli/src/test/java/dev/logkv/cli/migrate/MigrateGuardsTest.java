@@ -95,6 +95,29 @@ class MigrateGuardsTest {
     }
 
     @Test
+    void user_whoMayNotReadEverything_getsAnIncompleteCopy() throws IOException {
+        String users =
+                """
+                user default on nopass ~* bucket~* +@all
+                user all on nopass %R~* bucket%R~* +@read +@connection +info +time
+                user some on nopass %R~a* +@read +@connection +info +time
+                """;
+        Path file = Files.writeString(temp.resolve("users.acl"), users);
+        Server source = servers.logkv(ServerOptions.builder().aclFile(file));
+        source.run("MSET a 1 b 2", "KV.PUT hidden k v");
+
+        Cli.Result some =
+                Cli.run("migrate", source.url().replace("//", "//some@"), servers.logkv().url());
+        Cli.Result all =
+                Cli.run("migrate", source.url().replace("//", "//all@"), servers.logkv().url());
+
+        assertThat(some.exitCode()).isEqualTo(1);
+        assertThat(some.err()).contains("not copied: key 'b'", "NOPERM", "grant bucket%R~*");
+        assertThat(some.out()).startsWith("copied 1 key and").endsWith(": 2 problems\n");
+        assertThat(all.exitCode()).as(all.err()).isZero();
+    }
+
+    @Test
     void tls_checksTheServer_andPresentsAClientCertificate() throws Exception {
         Path identity = TestIdentity.server().write(temp);
         Server source = servers.logkv().run("SET k v");
