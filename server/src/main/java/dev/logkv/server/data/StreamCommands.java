@@ -11,7 +11,6 @@ import dev.logkv.server.type.StreamNodeLimits;
 import dev.logkv.server.type.StreamTrim;
 import dev.logkv.server.type.StreamValue;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** The commands that add, delete and list the entries of streams. */
 public final class StreamCommands {
@@ -64,7 +63,7 @@ public final class StreamCommands {
     private static void add(Call call, StreamNodeLimits limits) {
         TrimOptions options = TrimOptions.parse(call, true, limits);
         int strings = call.count() - options.end() - 1;
-        NewId wanted = strings < 0 ? NewId.ANY : NewId.parse(call.argument(options.end()));
+        NewId wanted = options.id();
         if (strings < 2 || strings % 2 != 0) {
             throw CommandException.wrongArity(call.command().name());
         }
@@ -167,44 +166,5 @@ public final class StreamCommands {
     private static CommandException tooSmall(String subject, String bound) {
         return new CommandException(
                 "ERR The " + subject + " specified in XSETID is smaller than the " + bound);
-    }
-
-    /**
-     * The id argument of {@code XADD}.
-     *
-     * @param id null if the clock gives the milliseconds
-     */
-    private record NewId(@Nullable StreamId id, boolean hasSequence) {
-        static final NewId ANY = new NewId(null, false);
-
-        static NewId parse(byte[] argument) {
-            if (StreamArguments.is(argument, '*')) {
-                return ANY;
-            }
-            int last = argument.length - 1;
-            boolean isOpen = last > 0 && argument[last - 1] == '-' && argument[last] == '*';
-            byte[] complete = isOpen ? argument.clone() : argument;
-            if (isOpen) {
-                complete[last] = '0';
-            }
-            return new NewId(StreamArguments.id(complete), !isOpen);
-        }
-
-        /** Returns the id of the entry that follows an id, whatever the clock has done since. */
-        StreamId after(StreamId last, long now) {
-            if (last.equals(StreamId.MAX)) {
-                throw new CommandException(
-                        "ERR The stream has exhausted the last possible ID, unable to add more items");
-            }
-            StreamId lowest = id == null ? new StreamId(now, 0) : id;
-            if (lowest.isAfter(last)) {
-                return lowest;
-            }
-            if (id == null || (!hasSequence && id.millis() == last.next().millis())) {
-                return last.next();
-            }
-            throw new CommandException(
-                    "ERR The ID specified in XADD is equal or smaller than the target stream top item");
-        }
     }
 }

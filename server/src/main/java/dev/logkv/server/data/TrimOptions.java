@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param trim null if the stream is not trimmed
  * @param creates false for {@code NOMKSTREAM}
+ * @param id the argument after the options of {@code XADD}
  * @param end the index of the first argument that is no option
  */
-record TrimOptions(@Nullable StreamTrim trim, boolean creates, int end) {
+record TrimOptions(@Nullable StreamTrim trim, boolean creates, NewId id, int end) {
     static final String SYNTAX = "<MAXLEN | MINID> [= | ~] threshold [LIMIT count]";
 
     private static final long NO_LIMIT_GIVEN = -1;
@@ -24,6 +25,7 @@ record TrimOptions(@Nullable StreamTrim trim, boolean creates, int end) {
         StreamTrim trim = null;
         long limit = NO_LIMIT_GIVEN;
         boolean creates = true;
+        NewId id = NewId.ANY;
         int i = 2;
         for (; i < call.count(); i++) {
             String option = call.keyword(i);
@@ -54,12 +56,13 @@ record TrimOptions(@Nullable StreamTrim trim, boolean creates, int end) {
             } else if (adds && option.equals("NOMKSTREAM")) {
                 creates = false;
             } else if (adds) {
+                id = NewId.parse(call.argument(i));
                 break;
             } else {
                 throw CommandException.syntax();
             }
         }
-        return new TrimOptions(limited(trim, limit, adds, limits), creates, i);
+        return new TrimOptions(limited(trim, limit, adds, limits), creates, id, i);
     }
 
     private static @Nullable StreamTrim limited(

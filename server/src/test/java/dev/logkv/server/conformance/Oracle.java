@@ -88,7 +88,11 @@ final class Oracle {
         if (isError(redis) || isError(logkv)) {
             // Redis echoes a name up to its first zero byte, and LogKV up to 128 bytes of it.
             return Stream.of(redis, logkv)
-                            .allMatch(reply -> reply.toString().startsWith("-NOGROUP "))
+                            .allMatch(
+                                    reply ->
+                                            reply.toString()
+                                                    .matches(
+                                                            "(?s)-(NOGROUP|ERR Unrecognized XCLAIM) .*"))
                     && request.words().stream()
                             .anyMatch(word -> word.length() > 128 || word.contains("\0"));
         }
@@ -157,9 +161,11 @@ final class Oracle {
                 || !(logkv instanceof Aggregate(_, List<Object> actual))) {
             return redis.equals(logkv);
         }
-        // Of the arrays that start with an id, only a pending entry has more than two elements.
+        // A pending entry starts with its id, and ends with a time and a count.
         boolean isPending =
-                expected.size() > 2 && expected.getFirst().toString().matches("\\d+-\\d+");
+                expected.size() > 2
+                        && expected.getFirst().toString().matches("\\d+-\\d+")
+                        && expected.getLast().toString().matches(":\\d+");
         for (int i = 0; i < expected.size(); i++) {
             String field = i % 2 == 1 ? expected.get(i - 1).toString() : "";
             boolean isTime =
