@@ -23,6 +23,9 @@ final class Oracle {
     /** How far the two servers' clock readings for one request may be apart. */
     private static final long SKEW_SECONDS_MAX = 60;
 
+    /** Redis's SORT fails if an earlier command has left errno at ERANGE. This id resets it. */
+    private static final Request CLEAR_ERRNO = Request.of("XRANGE", "no-key", "00", "+");
+
     private Oracle() {}
 
     /** Returns false if a request has unspecified effects, or meets a known difference. */
@@ -57,8 +60,11 @@ final class Oracle {
                                     : Request.of("ZRANGE", key, "0", "-1"));
             case "SORT", "SORT_RO" ->
                     request.has("ALPHA")
-                            ? List.of(Request.of("TYPE", key), Request.of("SORT", key, "BY", "-"))
-                            : List.of(Request.of("TYPE", key));
+                            ? List.of(
+                                    CLEAR_ERRNO,
+                                    Request.of("TYPE", key),
+                                    Request.of("SORT", key, "BY", "-"))
+                            : List.of(CLEAR_ERRNO, Request.of("TYPE", key));
             default -> List.of();
         };
     }
