@@ -736,6 +736,15 @@
                 </plugins>
             </build>
         </profile>
+        <!-- Runs only the status page's tests in Chromium. See docs/status-page.md. -->
+        <profile>
+            <id>browser</id>
+            <properties>
+                <test>BrowserTest</test>
+                <test.jvm.args>-Dlogkv.browser=true</test.jvm.args>
+                <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+            </properties>
+        </profile>
         <!-- Packages the CLI as an archive and a Debian package, in distribution/target. -->
         <profile>
             <id>distribution</id>

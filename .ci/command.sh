@@ -69,7 +69,9 @@ for _ in $(seq 300); do
     sleep 0.1
 done
 expect "serve" "4411.99" ask "clients on " 'KV.GET "" btc\r\nQUIT\r\n'
-expect "metrics" "jvm_gc_" ask "and http://" 'GET /metrics HTTP/1.0\r\n\r\n'
+expect "metrics" "jvm_gc_" ask "at http://" 'GET /metrics HTTP/1.0\r\n\r\n'
+expect "status" '"verdict"' ask "at http://" 'GET /status.json HTTP/1.0\r\n\r\n'
+expect "chart library" "leeoniya/uPlot" ask "at http://" 'GET /assets/uplot.js HTTP/1.0\r\n\r\n'
 kill "$server"
 status=0
 wait "$server" || status=$?

@@ -12,6 +12,7 @@ module dev.logkv.server {
     requires io.netty.transport;
     requires jdk.management; // for Micrometer's JVM metrics
     requires micrometer.registry.prometheus;
+    requires tools.jackson.core;
     requires static org.jspecify;
 
     exports dev.logkv.server;

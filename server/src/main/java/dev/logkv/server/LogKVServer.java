@@ -110,6 +110,7 @@ public final class LogKVServer implements AutoCloseable {
      * Binds all ports before the first write, so that a failed start leaves the store unchanged.
      */
     private void begin(ServerOptions options) {
+        var node = new Node(store, options.durability(), listener::address);
         InetSocketAddress httpAddress = options.httpAddress();
         HttpPort port =
                 httpAddress == null
@@ -118,7 +119,7 @@ public final class LogKVServer implements AutoCloseable {
                                 httpAddress,
                                 options.tls(),
                                 options.httpAccess(executor),
-                                store,
+                                node,
                                 executor);
         http = port;
         ScriptOptions scripts = options.scripts();
@@ -127,7 +128,7 @@ public final class LogKVServer implements AutoCloseable {
             interpreter = created;
             executor.enableScripts(created);
         }
-        Commands.declare(executor, new Node(store, options.durability(), listener::address));
+        Commands.declare(executor, node);
         executor.start();
         listener.startAccepting();
         if (port != null) {

@@ -76,8 +76,8 @@ final class ServeArguments {
             names = "--http-port",
             paramLabel = "PORT",
             description =
-                    "Serve /metrics for Prometheus and /health on this port, with the same"
-                            + " address, users and TLS. Default: no HTTP.")
+                    "Serve a status page, /metrics for Prometheus and /health on this port, with"
+                            + " the same address, users and TLS. Default: no HTTP.")
     @Nullable Integer httpPort;
 
     @Option(

@@ -134,7 +134,10 @@ final class ServerRun {
         String scheme = given.key == null ? "http://" : "https://";
         server.httpAddress()
                 .map(address -> scheme + format(address))
-                .ifPresent(url -> ServerLog.info(url + "/metrics and " + url + "/health"));
+                .ifPresent(
+                        url ->
+                                ServerLog.info(
+                                        "status page at " + url + "/, with /metrics and /health"));
         ServerLog.info(
                 "ready for Redis clients on %s (%s)"
                         .formatted(format(server.address()), settings.protection()));

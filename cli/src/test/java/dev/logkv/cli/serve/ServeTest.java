@@ -56,7 +56,7 @@ class ServeTest {
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}Z [A-Z]+ .*"))
                 .anyMatch(line -> line.contains("fsynced before the reply"))
                 .anyMatch(line -> line.endsWith(": '' (the default bucket), trades\\n"))
-                .anyMatch(line -> line.matches(".*http://127.0.0.1:[1-9]\\d*/metrics.*"));
+                .anyMatch(line -> line.matches(".*page at http://127.0.0.1:[1-9]\\d*/, .*"));
         int port = portOf(lines.getLast());
         assertThat(exchange(port, "GET btc\r\nAUTH secret\r\nSET btc 1\r\n"))
                 .matches("-NOAUTH.*\r\n\\+OK\r\n\\+OK\r\n");

@@ -114,8 +114,8 @@ public final class InfoCommand {
         report.add("uptime_in_days", uptime.toDays());
     }
 
-    /** A module has the version in its descriptor, and a jar on the class path in its manifest. */
-    private static String version() {
+    /** Returns the version, from the module's descriptor or, on the class path, the manifest. */
+    public static String version() {
         var module = InfoCommand.class.getModule().getDescriptor();
         String version =
                 module == null

@@ -91,6 +91,10 @@ public final class Client implements Caller {
 
     @Nullable Tracker tracker;
     @Nullable Command lastCommand;
+
+    /** When it joined its lane's queue; see {@link RoundTimer}. */
+    long queuedNanos;
+
     long activeMillis;
     long inputBytes;
     long unreadBytes;

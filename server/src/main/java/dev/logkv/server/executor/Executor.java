@@ -48,6 +48,7 @@ public final class Executor {
     private final Dispatcher dispatcher;
     private final Lanes lanes;
     private @Nullable Scripts scripts;
+    private @Nullable Latencies latencies;
     private long lastClientId;
 
     /**
@@ -219,6 +220,12 @@ public final class Executor {
         return statistics;
     }
 
+    /** Starts to measure latencies, which any thread may read. This must precede {@link #start}. */
+    public Latencies measureLatencies() {
+        latencies = new Latencies(new Histogram(), new Histogram());
+        return latencies;
+    }
+
     public SlowLog slowLog() {
         return slowLog;
     }
@@ -274,6 +281,11 @@ public final class Executor {
 
     Failures failures() {
         return failures;
+    }
+
+    /** Returns null unless latencies are measured. */
+    @Nullable Latencies latencies() {
+        return latencies;
     }
 
     CommandTimer timer() {

@@ -39,6 +39,7 @@ final class Lane {
     private final Dispatcher dispatcher;
     private final Failures failures;
     private final ExpirySweep sweep;
+    private final RoundTimer roundTimer;
     private final Turns turns;
 
     /** Whether a round is scheduled, running or being committed. */
@@ -87,7 +88,8 @@ final class Lane {
                                 leadership == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES),
                         leadership == null);
         blocked = new BlockedClients(executor, this);
-        turns = new Turns(executor, lanes, this, roundBytesMax);
+        roundTimer = new RoundTimer(executor);
+        turns = new Turns(executor, lanes, this, roundTimer, roundBytesMax);
         sweep = new ExpirySweep(keyspace, dispatcher, failures, roundBytesMax);
     }
 
@@ -232,6 +234,7 @@ final class Lane {
 
     private void commitRound() {
         committing = true;
+        roundTimer.beginCommit();
         roundHeldBytes = outbox.bytes() + keyspace.overlay().bytes();
         lanes.hold(roundHeldBytes);
         CompletableFuture<@Nullable Void> commit;
@@ -266,6 +269,7 @@ final class Lane {
 
     private void endRound(@Nullable Throwable failure) {
         executor.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
+        roundTimer.endCommit(roundHasEffects);
         try {
             outbox.send(failure == null ? null : errorsOf(failure));
         } catch (RuntimeException | Error e) {

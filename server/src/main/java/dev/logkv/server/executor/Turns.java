@@ -27,6 +27,7 @@ final class Turns {
     private final Dispatcher dispatcher;
     private final Failures failures;
     private final CommandTimer timer;
+    private final RoundTimer roundTimer;
     private final long roundBytesMax;
 
     private final ArrayDeque<Client> ready = new ArrayDeque<>();
@@ -38,9 +39,10 @@ final class Turns {
     private int roundCommands;
     private long roundStartNanos;
 
-    Turns(Executor executor, Lanes lanes, Lane lane, long roundBytesMax) {
+    Turns(Executor executor, Lanes lanes, Lane lane, RoundTimer roundTimer, long roundBytesMax) {
         this.executor = executor;
         this.lanes = lanes;
+        this.roundTimer = roundTimer;
         this.roundBytesMax = roundBytesMax;
         keyspace = lane.keyspace();
         outbox = lane.outbox();
@@ -52,6 +54,7 @@ final class Turns {
 
     void add(Client client) {
         client.ready = true;
+        roundTimer.queued(client);
         ready.add(client);
     }
 
@@ -123,6 +126,7 @@ final class Turns {
     private void runTurn(Client client) {
         client.activeMillis = keyspace.now();
         boolean mayHaveMore = true;
+        int earlierCommands = roundCommands;
         try {
             for (int i = 0;
                     i < TURN_COMMANDS_MAX && mayHaveMore && client.nextLane == null && hasRoom();
@@ -131,6 +135,7 @@ final class Turns {
                 lanes.limitInput(client);
                 runPendingWork();
             }
+            roundTimer.ranTurn(client, roundCommands - earlierCommands);
         } finally {
             endTurn(client, mayHaveMore);
         }

@@ -24,6 +24,12 @@ final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
     /** The lifetime of a connection, including the TLS handshake and reading the answer. */
     private static final long LIFETIME_SECONDS = 10;
 
+    /** Confines a page to its own origin, and forbids inline code and HTML built from strings. */
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+                    + " connect-src 'self'; base-uri 'none'; form-action 'none';"
+                    + " frame-ancestors 'none'; require-trusted-types-for 'script'";
+
     private final Function<HttpRequest, Page> pages;
     private boolean answered;
 
@@ -63,7 +69,9 @@ final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
                 .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length)
                 .set(HttpHeaderNames.CONNECTION, "close")
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                .set("x-content-type-options", "nosniff");
+                .set("x-content-type-options", "nosniff")
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY)
+                .set("referrer-policy", "no-referrer");
         if (page.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
             headers.set(
                     HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"LogKV\", charset=\"UTF-8\"");

@@ -5,6 +5,7 @@ import dev.logkv.Stats;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Shard;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -17,6 +18,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether the server is healthy, without waiting for its event loop. Thread-safe. */
 final class Health {
+
+    /**
+     * What is wrong with the server.
+     *
+     * @param failure why it does not work at all, or null
+     * @param remarks why some requests fail
+     */
+    record Findings(@Nullable String failure, List<String> remarks) {
+        static Findings failed(String failure) {
+            return new Findings(failure, List.of());
+        }
+
+        List<String> all() {
+            return failure == null ? remarks : List.of(failure);
+        }
+    }
 
     /** How often the event loop calls {@link #beat}. */
     static final long BEAT_SECONDS = 1;
@@ -57,12 +74,23 @@ final class Health {
      * none.
      */
     Page check() {
+        Findings findings = examine();
+        if (findings.failure() != null) {
+            return unavailable(findings.failure());
+        }
+        var text = new StringBuilder("ok");
+        findings.remarks().forEach(remark -> text.append("; ").append(remark));
+        return Page.text(HttpResponseStatus.OK, text.toString());
+    }
+
+    Findings examine() {
         if (stopping) {
-            return unavailable("the server is stopping");
+            return Findings.failed("the server is stopping");
         }
         long silentSeconds = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - beatNanos);
         if (silentSeconds >= STUCK_SECONDS) {
-            return unavailable("the event loop has been stuck for " + silentSeconds + " seconds");
+            return Findings.failed(
+                    "the event loop has been stuck for " + silentSeconds + " seconds");
         }
         boolean isFull = false;
         int corruptFiles = 0;
@@ -70,7 +98,8 @@ final class Health {
             try {
                 Stats stats = store.stats();
                 if (stats.readOnlyReason().isPresent()) {
-                    return unavailable("the store is read-only: " + stats.readOnlyReason().get());
+                    return Findings.failed(
+                            "the store is read-only: " + stats.readOnlyReason().get());
                 }
                 isFull |= store.headroomBytes() == 0;
                 corruptFiles += stats.corruptFiles().size();
@@ -80,20 +109,20 @@ final class Health {
                 }
             }
         }
-        var text = new StringBuilder("ok");
+        var remarks = new ArrayList<String>();
         if (isFull) {
-            text.append("; the disk is full, so only reads and deletes work");
+            remarks.add("the disk is full, so only reads and deletes work");
         }
         if (corruptFiles > 0) {
-            text.append("; corrupt files: ").append(corruptFiles);
+            remarks.add("corrupt files: " + corruptFiles);
         }
         Topology current = topology.get();
         String leaderless =
                 current == null ? "" : indexes(current.shards(), shard -> shard.leader() == null);
         if (!leaderless.isEmpty()) {
-            text.append("; no leader for shard ").append(leaderless);
+            remarks.add("no leader for shard " + leaderless);
         }
-        return Page.text(HttpResponseStatus.OK, text.toString());
+        return new Findings(null, remarks);
     }
 
     /**
@@ -122,7 +151,7 @@ final class Health {
         return others.isEmpty() ? health : unavailable("this node does not lead shard " + others);
     }
 
-    private static String indexes(List<Shard> shards, Predicate<Shard> filter) {
+    static String indexes(List<Shard> shards, Predicate<Shard> filter) {
         return shards.stream()
                 .filter(filter)
                 .map(shard -> Integer.toString(shard.index()))

@@ -1,6 +1,7 @@
 package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.control.Node;
 import dev.logkv.server.control.Stores;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.net.EventLoops;
@@ -35,6 +36,7 @@ public final class HttpPort implements AutoCloseable {
     private final Executor executor;
     private final Access access;
     private final Health health;
+    private final StatusPage status;
 
     /** By path. A page is a function of the query. */
     private final Map<String, Function<String, Page>> pages;
@@ -46,18 +48,17 @@ public final class HttpPort implements AutoCloseable {
     private volatile @Nullable Metrics metrics;
 
     /**
-     * Binds an address.
+     * Binds an address. The executor must not have been started.
      *
-     * @param store null for a node of a cluster
      * @throws UncheckedIOException if that fails
      */
     public HttpPort(
             InetSocketAddress address,
             @Nullable Tls tls,
             Access access,
-            @Nullable LogKV store,
+            Node node,
             Executor executor) {
-        this.store = store;
+        this.store = node.store();
         this.executor = executor;
         this.access = access;
         Cluster cluster = executor.cluster();
@@ -66,8 +67,13 @@ public final class HttpPort implements AutoCloseable {
                         () -> Stores.of(store, executor),
                         () -> cluster == null ? null : cluster.topology(),
                         System::nanoTime);
+        status = new StatusPage(node, executor, health);
         pages =
                 Map.of(
+                        "/",
+                        _ -> Assets.index(),
+                        "/status.json",
+                        status::document,
                         "/health",
                         _ -> health.check(),
                         "/health/leader",
@@ -88,6 +94,7 @@ public final class HttpPort implements AutoCloseable {
         var _ =
                 executorLoop.scheduleWithFixedDelay(
                         health::beat, 0, Health.BEAT_SECONDS, TimeUnit.SECONDS);
+        status.start(loop, executorLoop);
         listener.startAccepting();
     }
 
@@ -124,7 +131,7 @@ public final class HttpPort implements AutoCloseable {
         }
         String[] parts = request.uri().split("\\?", 2);
         String path = parts[0];
-        Function<String, Page> page = pages.get(path);
+        Function<String, Page> page = pages.getOrDefault(path, Assets.find(path));
         if (page == null) {
             return Page.text(
                     HttpResponseStatus.NOT_FOUND,

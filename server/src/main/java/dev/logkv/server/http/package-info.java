@@ -1,2 +1,2 @@
-/** The read-only HTTP port: metrics for Prometheus and a health check, on a thread of its own. */
+/** The read-only HTTP port, on a thread of its own: status page, health check and metrics. */
 package dev.logkv.server.http;

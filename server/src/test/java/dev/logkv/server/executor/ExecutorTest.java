@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +50,8 @@ class ExecutorTest {
                     InstantSource.system(),
                     Limits.of(10, 64 << 20, Long.MAX_VALUE),
                     UserSource.OPEN);
+
+    private final Latencies latencies = executor.measureLatencies();
 
     @BeforeEach
     void start() {
@@ -144,6 +147,35 @@ class ExecutorTest {
                                         .toList());
         commit.complete(null);
         assertThat(sentAtStop.join()).containsExactly("+OK\r\n", "*-1\r\n");
+    }
+
+    @Test
+    void latencies_ofRequestsThatWaitForACommit_includeIt() throws InterruptedException {
+        var writer = new Peer();
+        var reader = new Peer();
+        var started = new CompletableFuture<Boolean>();
+        var commit = new CompletableFuture<Void>();
+        committer.next =
+                () -> {
+                    started.complete(true);
+                    return commit;
+                };
+        writer.send("SET a 1", "SET b 2");
+        started.join();
+        reader.send("GET a");
+        CompletableFuture.runAsync(() -> {}, loop).join();
+        assertThat(LongStream.of(latencies.requests().counts()).sum()).isZero();
+
+        commit.complete(null);
+        writer.flushed.take();
+        reader.flushed.take();
+
+        long[] requests = latencies.requests().counts();
+        long[] commits = latencies.commits().counts();
+        assertThat(LongStream.of(requests).sum()).isEqualTo(3);
+        assertThat(LongStream.of(commits).sum()).isEqualTo(1);
+        assertThat(Histogram.quantile(requests, 0.5))
+                .isGreaterThanOrEqualTo(Histogram.quantile(commits, 1));
     }
 
     /** Stands for a heap that is too full to build an error message. */

@@ -6,9 +6,6 @@ import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.FakeCluster;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,13 +60,6 @@ class ClusterPagesTest {
 
     /** Returns the status code and the body. */
     private String get(String path) throws IOException {
-        InetSocketAddress address = server.httpAddress().orElseThrow();
-        try (var socket = new Socket(address.getAddress(), address.getPort())) {
-            socket.getOutputStream()
-                    .write(("GET " + path + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .replaceFirst("(?s)HTTP/1.1 (\\d+ ).*?\r\n\r\n", "$1")
-                    .strip();
-        }
+        return Http.get(server, path).replaceFirst("(?s)HTTP/1.1 (\\d+ ).*?\r\n\r\n", "$1").strip();
     }
 }

@@ -74,7 +74,7 @@ class HttpPortTest {
 
     @Test
     void otherRequests_getTheirStatus() throws IOException {
-        assertThat(get("/"))
+        assertThat(get("/assets/../health"))
                 .startsWith("HTTP/1.1 404")
                 .contains("/health, /health/leader, /metrics");
         assertThat(exchange("POST /health HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"))

@@ -1,0 +1,156 @@
+package dev.logkv.server.http;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.server.control.InfoCommand;
+import dev.logkv.server.control.Node;
+import dev.logkv.server.executor.Executor;
+import dev.logkv.server.executor.Latencies;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.spi.Topology;
+import dev.logkv.server.storage.Overlay;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.NetUtil;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of the status page: samples the server into a {@link History}, and answers {@code
+ * /status.json}. Both run on the HTTP thread, and never wait for the executor's event loop.
+ */
+final class StatusPage {
+    private static final System.Logger LOG = System.getLogger(StatusPage.class.getName());
+
+    private final Node node;
+    private final Executor executor;
+    private final Health health;
+    private final Latencies latencies;
+    private final History history = new History();
+    private final long startNanos = System.nanoTime();
+    private volatile @Nullable LoopProbe probe;
+    private boolean isSamplingFailing;
+
+    StatusPage(Node node, Executor executor, Health health) {
+        this.node = node;
+        this.executor = executor;
+        this.health = health;
+        latencies = executor.measureLatencies();
+    }
+
+    void start(ScheduledExecutorService httpLoop, ScheduledExecutorService executorLoop) {
+        probe = new LoopProbe(executor.slowLog(), executorLoop, System::nanoTime);
+        var _ =
+                httpLoop.scheduleWithFixedDelay(
+                        probe()::send, 0, LoopProbe.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+                httpLoop.scheduleWithFixedDelay(
+                        this::sample, 0, History.SAMPLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Returns the current state and a range of the history.
+     *
+     * @param query a {@linkplain History.Range#parameter range}, or empty for the shortest
+     */
+    Page document(String query) {
+        List<History.Range> ranges = List.of(History.Range.values());
+        for (History.Range range : ranges) {
+            if (query.isEmpty() || query.equals(range.parameter())) {
+                return new Page(
+                        HttpResponseStatus.OK, "application/json", StatusJson.of(status(range)));
+            }
+        }
+        return Page.text(
+                HttpResponseStatus.BAD_REQUEST,
+                "the only parameter is one of "
+                        + ranges.stream().map(History.Range::parameter).toList());
+    }
+
+    private void sample() {
+        try {
+            Map<Quantity, Double> values = Reading.of(node.store(), executor).quantities();
+            values.put(Quantity.LOOP_DELAY_SECONDS, probe().takeDelayNanos() / 1e9);
+            history.add(
+                    new Interval(
+                            startNanos,
+                            System.nanoTime(),
+                            values,
+                            latencies.requests().counts(),
+                            latencies.commits().counts()));
+            isSamplingFailing = false;
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // A periodic task that throws never runs again.
+            if (!isSamplingFailing) {
+                isSamplingFailing = true;
+                LOG.log(System.Logger.Level.WARNING, "cannot sample for the status page", e);
+            }
+        }
+    }
+
+    private Status status(History.Range range) {
+        Reading reading = Reading.of(node.store(), executor);
+        Topology topology = reading.topology();
+        var problems = new ArrayList<>(health.examine().all());
+        long headroomBytes =
+                Reading.ofEachStore(node.store(), executor, LogKV::headroomBytes).stream()
+                        .min(Long::compare)
+                        .orElse(Long.MAX_VALUE);
+        Interval minute = history.recent().orElse(null);
+        List<String> warnings =
+                Stream.of(
+                                topology == null ? List.<String>of() : Warnings.ofCluster(topology),
+                                Warnings.ofStores(reading.stores(), headroomBytes),
+                                minute == null ? List.<String>of() : Warnings.ofLastMinute(minute))
+                        .flatMap(List::stream)
+                        .toList();
+        var server =
+                new Status.Server(
+                        InfoCommand.version(),
+                        NetUtil.toSocketAddressString(node.address().get()),
+                        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
+                        node.durability() == Durability.SYNC,
+                        countKeys(problems),
+                        headroomBytes);
+        return new Status(
+                server,
+                problems,
+                warnings,
+                reading,
+                minute,
+                range,
+                history.points(range),
+                probe().slowCommands());
+    }
+
+    /** Returns the number of keys in the stores. If it is unreadable, adds why and returns -1. */
+    private long countKeys(List<String> problems) {
+        try {
+            return Reading.ofEachStore(node.store(), executor, StatusPage::keysOf).stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+        } catch (LogKVException e) {
+            problems.add("the store cannot be read: " + e.getMessage());
+            return -1;
+        }
+    }
+
+    private static long keysOf(LogKV store) {
+        var keyspace = new Keyspace(new Overlay(store, Long.MAX_VALUE), new SplittableRandom(), 0);
+        return IntStream.range(0, Keyspace.DATABASES)
+                .mapToLong(index -> keyspace.database(index).counts().keys())
+                .sum();
+    }
+
+    private LoopProbe probe() {
+        return Objects.requireNonNull(probe);
+    }
+}
