@@ -17,4 +17,7 @@ public interface Caller {
 
     /** Returns whether its user has any permission on a bucket. */
     boolean maySeeBucket(byte[] name);
+
+    /** Returns whether its script called the command. */
+    boolean isInScript();
 }

@@ -138,8 +138,10 @@ public final class SortCommand {
 
     private void run() {
         Item item = call.item(1);
-        if (!sorts && item.type() == Type.SET && destination != null) {
-            // A set has no order of its own, and the stored list must be deterministic.
+        if (!sorts
+                && item.type() == Type.SET
+                && (destination != null || call.caller().isInScript())) {
+            // A set has no order of its own, and a stored list or a script must be deterministic.
             sorts = true;
             alpha = true;
             by = SortPattern.ELEMENT;

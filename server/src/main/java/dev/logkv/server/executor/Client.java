@@ -60,6 +60,7 @@ public final class Client implements Caller {
     int slot = Router.NO_SLOT;
 
     int nextScanSlot;
+    boolean inScript;
 
     /** The progress of its current request, if that runs on several shards. */
     @Nullable Gather gather;
@@ -188,6 +189,11 @@ public final class Client implements Caller {
     @Override
     public int nextScanSlot() {
         return nextScanSlot;
+    }
+
+    @Override
+    public boolean isInScript() {
+        return inScript;
     }
 
     public void select(int index) {

@@ -133,12 +133,15 @@ public final class Scripts {
         var invocation =
                 new ScriptInvocation(
                         executor, call, keys, arguments, readOnly || header.noWrites(), replies);
-        Runnable restoreSession = Client.of(call).saveSession();
+        Client client = Client.of(call);
+        Runnable restoreSession = client.saveSession();
+        client.inScript = true;
         try {
             writeReply(call, compiled.script().run(invocation));
         } catch (ScriptException e) {
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {
+            client.inScript = false;
             restoreSession.run(); // a script's SELECT does not outlast it
             replies.clear();
         }

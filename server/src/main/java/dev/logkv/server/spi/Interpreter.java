@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 
-/** Compiles and runs the scripts of {@code EVAL}. It is used by one thread at a time. */
+/**
+ * Compiles and runs the scripts of {@code EVAL}. It is used by one thread at a time, which has a
+ * stack of 8 MiB.
+ */
 public interface Interpreter extends AutoCloseable {
 
     /**
