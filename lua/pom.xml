@@ -15,7 +15,9 @@
     <description>Runs the Lua scripts of a LogKV server.</description>
 
     <properties>
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
+        <!-- The stack size is that of the server's threads. -->
+        <lua.jvm.args>--enable-native-access=ALL-UNNAMED -Xss8m</lua.jvm.args>
+        <test.jvm.args>${lua.jvm.args}</test.jvm.args>
     </properties>
 
     <!-- No module descriptor: the native libraries are resources of a jar that is not a module. -->
@@ -32,10 +34,45 @@
             <classifier>natives-desktop</classifier>
             <scope>runtime</scope>
         </dependency>
-        <dependency>
-            <groupId>dev.logkv</groupId>
-            <artifactId>logkv-testkit</artifactId>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- The server's test client and its drivers of redis-server are shared. -->
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots combine.children="append">
+                                <root>${maven.multiModuleProjectDirectory}/server/src/test/java</root>
+                            </compileSourceRoots>
+                            <testIncludes>
+                                <include>dev/logkv/build/**/*.java</include>
+                                <include>dev/logkv/lua/**/*.java</include>
+                                <include>**/RedisProcess.java</include>
+                                <include>**/RedisSuite.java</include>
+                                <include>**/Resources.java</include>
+                                <include>**/RespClient.java</include>
+                                <include>**/SuiteComparison.java</include>
+                            </testIncludes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+
+    <profiles>
+        <!-- Enables the comparisons with redis-server. See docs/testing.md for what they need. -->
+        <profile>
+            <id>redis</id>
+            <properties>
+                <test.jit/>
+                <test.jvm.args>${lua.jvm.args} -Dlogkv.redis=true -Dlogkv.test.timeoutSeconds=3600</test.jvm.args>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -43,6 +43,7 @@ final class Api {
     static final MemorySegment NEWTHREAD = Native.lua("lua_newthread");
     static final MemorySegment NEWUSERDATA = Native.lua("lua_newuserdata");
     static final MemorySegment NEXT = Native.lua("lua_next");
+    static final MemorySegment OBJLEN = Native.lua("lua_objlen");
     static final MemorySegment PCALL = Native.lua("lua_pcall");
     static final MemorySegment PUSHBOOLEAN = Native.lua("lua_pushboolean");
     static final MemorySegment PUSHCCLOSURE = Native.lua("lua_pushcclosure");

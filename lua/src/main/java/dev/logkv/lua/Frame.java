@@ -18,6 +18,9 @@ record Frame(String name, boolean isMethod, boolean isNative, String source, int
     /** At least the size of a {@code lua_Debug}. */
     static final int BYTES = 256;
 
+    /** The name of the chunks that are part of a library. */
+    static final String LIBRARY_SOURCE = "=library";
+
     // Offsets in a lua_Debug.
     private static final int NAME = 8;
     private static final int NAME_KIND = 16;
@@ -38,6 +41,10 @@ record Frame(String name, boolean isMethod, boolean isNative, String source, int
                 text(debug, KIND).equals("C"),
                 text(debug, SOURCE),
                 debug.get(JAVA_INT, LINE));
+    }
+
+    boolean isLibrary() {
+        return isNative || source.equals(LIBRARY_SOURCE);
     }
 
     private static String text(MemorySegment debug, int offset) {

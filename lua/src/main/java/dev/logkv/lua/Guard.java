@@ -149,6 +149,10 @@ final class Guard implements AutoCloseable {
         return exceeded("memory limit of " + limits.memoryBytes() + " bytes (--script-memory)");
     }
 
+    static ScriptException outOfStack() {
+        return exceeded("stack size of the server's thread");
+    }
+
     static ScriptException exceeded(String limit) {
         return new ScriptException("ERR Script exceeded the " + limit + " and had no effects");
     }

@@ -72,6 +72,8 @@ final class LuaInterpreter implements Interpreter {
             ReplyEncoder reply =
                     new ReplyEncoder(lua, limits, invocation.isResp3(), sandbox.usesResp3());
             return status == Api.OK ? reply.ofValue() : reply.ofError(describe(status, script.sha));
+        } catch (StackOverflowError _) {
+            throw Guard.outOfStack();
         } finally {
             lua.resize(0);
             sandbox.leave();

@@ -89,7 +89,7 @@ final class Machine implements AutoCloseable {
     /** Compiles a part of a library, without limits, and returns its position in the registry. */
     int retainTrusted(String source) {
         long text = arena.allocateFrom(source).address();
-        long name = arena.allocateFrom("=library").address();
+        long name = arena.allocateFrom(Frame.LIBRARY_SOURCE).address();
         if ((int) Native.enter(Api.L_LOADBUFFER, main.state(), text, source.length(), name)
                 != Api.OK) {
             throw new IllegalStateException(main.toText(-1));
@@ -197,7 +197,7 @@ final class Machine implements AutoCloseable {
             guard.check();
             resultCount = invoke(main.of(thread));
         } catch (StackOverflowError _) {
-            guard.abort(Guard.exceeded("stack size of the server's thread (-Xss)"));
+            guard.abort(Guard.outOfStack());
         } catch (Throwable e) {
             guard.abort(e);
         }
@@ -223,8 +223,10 @@ final class Machine implements AutoCloseable {
     /** The error handler, which runs before the stack is unwound. */
     private int locateError(Stack lua) {
         if (!isRethrowing) {
-            Frame frame = lua.frame(1);
-            errorFrame = frame != null && frame.isNative() ? lua.frame(2) : frame;
+            int level = 1;
+            do {
+                errorFrame = lua.frame(level++);
+            } while (errorFrame != null && errorFrame.isLibrary());
         }
         return 1;
     }

@@ -59,7 +59,7 @@ final class NativeLibrary {
             Path copy = Files.createTempFile(directory, "logkv-", name);
             try {
                 Files.write(copy, content.readAllBytes());
-                return open(copy, directory);
+                return open(copy);
             } finally {
                 Files.delete(copy);
             }
@@ -75,13 +75,13 @@ final class NativeLibrary {
     }
 
     @SuppressWarnings("restricted") // the purpose of this module
-    private static SymbolLookup open(Path library, Path directory) {
+    static SymbolLookup open(Path library) {
         try {
             return SymbolLookup.libraryLookup(library, Arena.global());
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException(
                     "cannot load the Lua library from "
-                            + directory
+                            + library.getParent()
                             + "; if that is mounted noexec, choose another directory with"
                             + " -Djava.io.tmpdir. On Linux, the library needs glibc and libstdc++",
                     e);

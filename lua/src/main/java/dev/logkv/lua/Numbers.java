@@ -40,6 +40,11 @@ final class Numbers {
         return value < 0x1p63 ? (long) value : Long.MIN_VALUE;
     }
 
+    /** Casts to an unsigned integer as x86-64 does. */
+    static long truncateUnsigned(double value) {
+        return value >= 0x1p63 ? truncate(value - 0x1p63) ^ Long.MIN_VALUE : truncate(value);
+    }
+
     /** Formats as {@code %.*g}, with at most {@link #EXACT_DIGITS} digits. */
     static String format(double value, int digits) {
         long integer = (long) value;

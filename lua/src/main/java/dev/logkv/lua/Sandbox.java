@@ -44,6 +44,7 @@ final class Sandbox {
         BaseLibrary.define(machine);
         extend("coroutine", CoroutineLibrary::define);
         extend("string", StringLibrary::define);
+        extend("table", TableLibrary::define);
         extend("math", random::define);
         extend("redis", redis::define);
         extend("cjson", _ -> json.define());

@@ -41,10 +41,7 @@ final class StructLibrary {
         return switch (option) {
             case 'f' -> Float.floatToRawIntBits((float) value);
             case 'd' -> Double.doubleToRawLongBits(value);
-            default ->
-                    value >= 0x1p63
-                            ? Numbers.truncate(value - 0x1p63) ^ Long.MIN_VALUE
-                            : Numbers.truncate(value);
+            default -> Numbers.truncateUnsigned(value);
         };
     }
 
@@ -54,6 +51,9 @@ final class StructLibrary {
         long start = lua.integerArgument(3, 1);
         lua.require(start != 0, 3, "offset must be 1 or greater");
         long position = start - 1;
+        if (!format.text.isEmpty()) {
+            requireData(lua, data, position, 0);
+        }
         int base = lua.size();
         while (format.next()) {
             position += format.padding(position);
@@ -102,7 +102,7 @@ final class StructLibrary {
         if (lua.size() == base || !lua.isNumeric(-1)) {
             throw new LuaError("format 'c0' needs a previous size");
         }
-        long length = Numbers.truncate(lua.toNumber(-1));
+        long length = Numbers.truncateUnsigned(lua.toNumber(-1));
         lua.pop(1);
         return length;
     }

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A {@code redis-server} 7.0 without persistence, on a free loopback port. */
-final class RedisProcess implements AutoCloseable {
+public final class RedisProcess implements AutoCloseable {
     private final InetSocketAddress address =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
     private final Process process;
 
-    RedisProcess(Path directory, String... options) throws IOException {
+    public RedisProcess(Path directory, String... options) throws IOException {
         var builder =
                 new ProcessBuilder(
                         program("redis-server", "redis-server"),
@@ -64,7 +64,7 @@ final class RedisProcess implements AutoCloseable {
         }
     }
 
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return address;
     }
 

@@ -7,17 +7,25 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Reads the text files of this package. */
-final class Resources {
+/** Reads the text files of tests. */
+public final class Resources {
     private Resources() {}
 
-    /** Returns the lines that are neither empty nor comments. */
     static List<String> lines(String name) {
-        try (InputStream in = Resources.class.getResourceAsStream(name)) {
-            return new String(in.readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .toList();
+        return lines(Resources.class, name);
+    }
+
+    /** Returns the lines that are neither empty nor comments. */
+    public static List<String> lines(Class<?> neighbor, String name) {
+        return text(neighbor, name)
+                .lines()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+    }
+
+    public static String text(Class<?> neighbor, String name) {
+        try (InputStream in = neighbor.getResourceAsStream(name)) {
+            return new String(in.readAllBytes(), UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,55 @@
+package dev.logkv.lua;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NativeLibraryTest {
+    @TempDir private Path directory;
+
+    @Test
+    void fileName_forEverySupportedPlatform_isOnTheClassPath() {
+        for (String system : List.of("Linux", "Mac OS X")) {
+            for (String architecture : List.of("amd64", "x86_64", "aarch64")) {
+                assertThat(
+                                getClass()
+                                        .getResource(
+                                                "/" + NativeLibrary.fileName(system, architecture)))
+                        .isNotNull();
+            }
+        }
+    }
+
+    @Test
+    void fileName_forOtherPlatform_namesIt() {
+        assertThatThrownBy(() -> NativeLibrary.fileName("Linux", "riscv64"))
+                .hasMessageContaining("no Lua library for Linux on riscv64");
+        assertThatThrownBy(() -> NativeLibrary.fileName("Windows 11", "amd64"))
+                .hasMessageContaining("need Linux or macOS");
+    }
+
+    @Test
+    void load_leavesNoFile() {
+        String name =
+                NativeLibrary.fileName(
+                        System.getProperty("os.name"), System.getProperty("os.arch"));
+
+        assertThat(NativeLibrary.load(name, directory).find("lua_pcall")).isPresent();
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void load_failing_saysWhatToDo_andLeavesNoFile() {
+        assertThatThrownBy(() -> NativeLibrary.open(directory.resolve("unloadable.so")))
+                .hasMessageContainingAll("noexec", "-Djava.io.tmpdir");
+        assertThatThrownBy(() -> NativeLibrary.load("liblua51.so", directory.resolve("missing")))
+                .hasMessageContainingAll("cannot unpack", "-Djava.io.tmpdir");
+        assertThatThrownBy(() -> NativeLibrary.load("none.so", directory))
+                .hasMessageContaining("not on the class path");
+        assertThat(directory).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.logkv.lua;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.conformance.RedisProcess;
+import dev.logkv.server.conformance.SuiteComparison;
+import dev.logkv.server.testing.RespClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares scripts on LogKV and on {@code redis-server}. */
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+class RedisScriptsTest {
+    private static final ServerOptions OPTIONS =
+            ServerOptions.builder().port(0).scripts(true).build();
+    private static final int SEEDS = Integer.getInteger("logkv.redis.scriptSeeds", 40);
+    private static final int INPUTS_PER_SEED = 500;
+
+    @TempDir private Path directory;
+
+    @Test
+    void scriptingUnit_onLogKV_failsOnlyTheListedTests() throws IOException {
+        List<String> units = List.of("scripting");
+        new SuiteComparison(getClass(), directory, OPTIONS).verify(units, units, 90);
+    }
+
+    @Test
+    void recordedReplies_areThoseOfRedis() throws IOException {
+        try (var redis = new RedisProcess(directory)) {
+            Examples.verifyReplies(redis.address());
+        }
+    }
+
+    @Test
+    void generatedInputs_giveEqualResults() throws IOException {
+        try (var redis = new RedisProcess(directory);
+                var server = LogKVServer.start(directory.resolve("store"), OPTIONS);
+                var reference = new RespClient(redis.address());
+                var client = new RespClient(server.address())) {
+            for (int seed = 1; seed <= SEEDS; seed++) {
+                for (String library : Examples.LIBRARIES) {
+                    List<String> expected =
+                            Examples.generate(reference, library, seed, INPUTS_PER_SEED);
+                    List<String> actual = Examples.generate(client, library, seed, INPUTS_PER_SEED);
+                    for (int i = 0; i < expected.size(); i++) {
+                        assertThat(actual.get(i))
+                                .as("%s, seed %d", library, seed)
+                                .isEqualTo(expected.get(i));
+                    }
+                    assertThat(actual).hasSameSizeAs(expected);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package dev.logkv.server.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Runs Redis's own tests against {@code redis-server} and against LogKV, each unit on new servers.
+ * LogKV must pass every test that Redis passes, except the listed ones. No test is skipped, and one
+ * that a unit never reaches counts as failed.
+ */
+public final class SuiteComparison {
+    /**
+     * A test that LogKV does not pass.
+     *
+     * @param leftOut whether it needs a feature that LogKV leaves out, and so does not count
+     */
+    private record Failure(String unit, String test, boolean leftOut) {}
+
+    private record Tally(int redis, int leftOut, int logkv) {
+        Tally plus(Tally other) {
+            return new Tally(redis + other.redis, leftOut + other.leftOut, logkv + other.logkv);
+        }
+
+        double percent() {
+            return 100.0 * logkv / (redis - leftOut);
+        }
+
+        String row(String unit) {
+            return String.format(
+                    Locale.ROOT,
+                    "| %s | %d | %d | %d | %.1f %% |\n",
+                    unit,
+                    redis,
+                    leftOut,
+                    logkv,
+                    percent());
+        }
+    }
+
+    private final Path directory;
+    private final RedisSuite suite;
+    private final ServerOptions options;
+    private final List<Failure> listed;
+    private final List<String> problems = new ArrayList<>();
+
+    /**
+     * Prepares a comparison.
+     *
+     * @param test the class beside which {@code suite-failures.txt} is
+     */
+    public SuiteComparison(Class<?> test, Path directory, ServerOptions options)
+            throws IOException {
+        this.directory = directory;
+        this.options = options;
+        suite = new RedisSuite(Path.of(System.getProperty("logkv.redis.source", "")), directory);
+        listed = parse(Resources.lines(test, "suite-failures.txt"));
+    }
+
+    /**
+     * Runs units, prints a table of the results, and checks them.
+     *
+     * @param known all units that the list of failures may name
+     */
+    public void verify(List<String> units, List<String> known, double passedPercentMin)
+            throws IOException {
+        var table =
+                new StringBuilder("| unit | Redis passes | left out | LogKV passes | share |\n");
+        var total = new Tally(0, 0, 0);
+        for (String unit : units) {
+            Tally tally = run(unit);
+            table.append(tally.row(unit));
+            total = total.plus(tally);
+        }
+        System.out.print(table.append(total.row("total")));
+        assertThat(problems).withFailMessage(() -> String.join("\n", problems)).isEmpty();
+        assertThat(listed).extracting(Failure::unit).isSubsetOf(known);
+        assertThat(total.percent()).isGreaterThanOrEqualTo(passedPercentMin);
+    }
+
+    private Tally run(String unit) throws IOException {
+        RedisSuite.Run reference;
+        try (var redis = new RedisProcess(directory)) {
+            reference = suite.run(unit, redis.address());
+        }
+        assertThat(reference.log()).as("%s on Redis", unit).contains("The End");
+        RedisSuite.Run run;
+        try (var server = LogKVServer.start(directory.resolve(unit.replace('/', '-')), options)) {
+            run = suite.run(unit, server.address());
+        }
+        List<String> failed = minus(reference.passed(), run.passed());
+        List<Failure> expected = listed.stream().filter(f -> f.unit().equals(unit)).toList();
+        List<String> names = expected.stream().map(Failure::test).toList();
+        List<String> unlisted = minus(failed, names);
+        List<String> stale = minus(names, failed);
+        if (!unlisted.isEmpty() || !stale.isEmpty()) {
+            problems.add(unit + ": unlisted failures " + unlisted + ", stale entries " + stale);
+            problems.add(run.log());
+        }
+        return new Tally(
+                reference.passed().size(),
+                (int) expected.stream().filter(Failure::leftOut).count(),
+                reference.passed().size() - failed.size());
+    }
+
+    /** Removes one occurrence for each, since two tests may have the same name. */
+    private static List<String> minus(List<String> names, List<String> others) {
+        var rest = new ArrayList<>(names);
+        others.forEach(rest::remove);
+        return rest;
+    }
+
+    private static List<Failure> parse(List<String> lines) {
+        var failures = new ArrayList<Failure>();
+        String heading = "";
+        for (String line : lines) {
+            if (line.startsWith(" ")) {
+                String[] parts = line.strip().split(": ", 2);
+                failures.add(new Failure(parts[0], parts[1], heading.startsWith("Left out")));
+            } else {
+                heading = line;
+            }
+        }
+        return failures;
+    }
+}
