@@ -105,7 +105,7 @@ final class JsonEncoder {
                 default -> out.put("null");
             }
         } else {
-            out.put(Numbers.format(value, settings.get(Setting.PRECISION)));
+            out.put(Numbers.toText(value, settings.get(Setting.PRECISION)));
         }
     }
 

@@ -46,7 +46,7 @@ final class Numbers {
     }
 
     /** Formats as {@code %.*g}, with at most {@link #EXACT_DIGITS} digits. */
-    static String format(double value, int digits) {
+    static String toText(double value, int digits) {
         long integer = (long) value;
         if (Double.compare((double) integer, value) == 0) {
             String text = Long.toString(integer);

@@ -122,7 +122,7 @@ final class RedisLibrary {
                 request[i - 1] = argument.toArray(JAVA_BYTE);
             } else if (type == Type.NUMBER) {
                 request[i - 1] =
-                        Numbers.format(lua.toNumber(i), Numbers.EXACT_DIGITS).getBytes(ISO_8859_1);
+                        Numbers.toText(lua.toNumber(i), Numbers.EXACT_DIGITS).getBytes(ISO_8859_1);
             } else {
                 pushError(lua, "ERR Lua redis lib command arguments must be strings or integers");
                 return null;

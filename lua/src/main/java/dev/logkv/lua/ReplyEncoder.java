@@ -83,7 +83,7 @@ final class ReplyEncoder {
         } else if (has("ok", Type.STRING)) {
             line('+', oneLine(lua.toText(-1)));
         } else if (has("double", Type.NUMBER)) {
-            number(',', Numbers.format(lua.toNumber(-1), Numbers.EXACT_DIGITS));
+            number(',', Numbers.toText(lua.toNumber(-1), Numbers.EXACT_DIGITS));
         } else if (has("big_number", Type.STRING)) {
             number('(', oneLine(new String(lua.toBytes(-1), ISO_8859_1)));
         } else if (!verbatim()) {

@@ -119,6 +119,12 @@ class SandboxTest {
     }
 
     @Test
+    void aclCheck_givesTheServersAnswer() {
+        assertThat(LUA.run("return {redis.acl_check_cmd(':1'), redis.acl_check_cmd(':0')}"))
+                .isEqualTo("*2 :1 _");
+    }
+
+    @Test
     void resp3Replies_passThroughUnchanged() {
         String reply =
                 "*7\r\n#t\r\n#f\r\n(123\r\n=6\r\ntxt:ab\r\n,-inf\r\n%1\r\n:-9\r\n+a\r\n~1\r\n$0\r\n\r\n";
