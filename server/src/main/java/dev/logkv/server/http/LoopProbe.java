@@ -2,14 +2,12 @@ package dev.logkv.server.http;
 
 import dev.logkv.server.executor.SlowLog;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A task that visits the executor's event loop, to measure how long it waits there and to copy the
- * slow log, which only that thread may read. At most one is under way, and no thread waits for it.
- * Thread-safe.
+ * A periodic task on the executor's event loop. It measures how late it runs, which includes pauses
+ * of the whole JVM, and copies the slow log, which only that thread may read. Thread-safe.
  */
 final class LoopProbe {
 
@@ -23,35 +21,31 @@ final class LoopProbe {
     record SlowCommands(List<SlowLog.Entry> entries, long thresholdMicros) {}
 
     private final SlowLog slowLog;
-    private final Executor loop;
     private final LongSupplier nanos;
     private volatile SlowCommands slowCommands;
-    private boolean isUnderWay;
-    private long sentNanos;
+    private long visitNanos;
     private long delayNanosMax;
 
-    LoopProbe(SlowLog slowLog, Executor loop, LongSupplier nanos) {
+    LoopProbe(SlowLog slowLog, LongSupplier nanos) {
         this.slowLog = slowLog;
-        this.loop = loop;
         this.nanos = nanos;
         slowCommands = new SlowCommands(List.of(), slowLog.thresholdMicros());
+        visitNanos = nanos.getAsLong();
     }
 
-    synchronized void send() {
-        if (!isUnderWay) {
-            isUnderWay = true;
-            sentNanos = nanos.getAsLong();
-            try {
-                loop.execute(this::arrive);
-            } catch (RejectedExecutionException _) {
-                // The event loop has ended, which the health check reports.
-            }
-        }
+    /** Must be called on the event loop, {@link #INTERVAL_MILLIS} after the previous visit. */
+    synchronized void visit() {
+        delayNanosMax = delayNanos();
+        visitNanos = nanos.getAsLong();
+        slowCommands =
+                new SlowCommands(
+                        slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
+                        slowLog.thresholdMicros());
     }
 
-    /** Returns the longest wait since the last call, including one that has not ended. */
+    /** Returns the longest delay since the last call, including one that has not ended. */
     synchronized long takeDelayNanos() {
-        long delay = Math.max(delayNanosMax, isUnderWay ? nanos.getAsLong() - sentNanos : 0);
+        long delay = delayNanos();
         delayNanosMax = 0;
         return delay;
     }
@@ -61,12 +55,8 @@ final class LoopProbe {
         return slowCommands;
     }
 
-    private synchronized void arrive() {
-        isUnderWay = false;
-        delayNanosMax = Math.max(delayNanosMax, nanos.getAsLong() - sentNanos);
-        slowCommands =
-                new SlowCommands(
-                        slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
-                        slowLog.thresholdMicros());
+    private long delayNanos() {
+        long dueNanos = visitNanos + TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS);
+        return Math.max(delayNanosMax, nanos.getAsLong() - dueNanos);
     }
 }

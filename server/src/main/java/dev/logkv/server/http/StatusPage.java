@@ -47,10 +47,10 @@ final class StatusPage {
     }
 
     void start(ScheduledExecutorService httpLoop, ScheduledExecutorService executorLoop) {
-        probe = new LoopProbe(executor.slowLog(), executorLoop, System::nanoTime);
+        probe = new LoopProbe(executor.slowLog(), System::nanoTime);
         var _ =
-                httpLoop.scheduleWithFixedDelay(
-                        probe()::send, 0, LoopProbe.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+                executorLoop.scheduleWithFixedDelay(
+                        probe()::visit, 0, LoopProbe.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         var _ =
                 httpLoop.scheduleWithFixedDelay(
                         this::sample, 0, History.SAMPLE_SECONDS, TimeUnit.SECONDS);
