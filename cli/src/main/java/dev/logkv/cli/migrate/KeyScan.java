@@ -39,12 +39,14 @@ final class KeyScan {
      * @return the sum of the visitor's results in the complete scan
      */
     long run(ToLongFunction<List<byte[]>> visitor) {
+        long doneBefore = progress.done();
         for (int restarts = 0; restarts <= RESTARTS_MAX; restarts++) {
             OptionalLong sum = attempt(visitor);
             if (sum.isPresent()) {
                 return sum.getAsLong();
             }
             progress.say("a master of the " + deployment.side() + " has changed; scanning again");
+            progress.advance(doneBefore - progress.done());
         }
         throw CommandFailure.unusable("the masters of the " + deployment.side() + " keep changing");
     }

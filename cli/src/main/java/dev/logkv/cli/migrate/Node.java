@@ -166,7 +166,7 @@ final class Node implements AutoCloseable {
 
     private static Refusal tooLarge() {
         return new Refusal(
-                "an element is larger than %s, a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
+                "an element needs a reply of more than %s, a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
                         .formatted(Humanize.bytes(Pager.ELEMENT_BYTES_MAX)),
                 true);
     }

@@ -58,7 +58,11 @@ final class Progress implements AutoCloseable {
         lineNanos = pace.nanos();
     }
 
-    /** Counts finished keys; 0 for a page of a large one. */
+    long done() {
+        return done;
+    }
+
+    /** Counts finished keys: 0 for a page of a large one, and fewer than 0 to repeat some. */
     void advance(long keys) {
         streams.checkInterrupted();
         done += keys;
