@@ -112,7 +112,7 @@ public final class StreamGroup {
     /** Returns the number of entries that are new to the group, if it can be told. */
     public OptionalLong lag() {
         long read =
-                stream.entriesAdded() > 0 && isCounted(lastId)
+                stream.entriesAdded() != 0 && isCounted(lastId)
                         ? entriesRead
                         : stream.positionOf(lastId);
         return read == StreamValue.UNKNOWN
@@ -129,7 +129,7 @@ public final class StreamGroup {
     public void advanceTo(StreamId id) {
         if (isCounted(id)) {
             entriesRead++;
-        } else if (stream.entriesAdded() > 0) {
+        } else if (stream.entriesAdded() != 0) {
             entriesRead = stream.positionOf(id);
         }
         lastId = id;

@@ -23,7 +23,10 @@ final class Oracle {
     /** How far the two servers' clock readings for one request may be apart. */
     private static final long SKEW_SECONDS_MAX = 60;
 
-    /** Redis's SORT fails if an earlier command has left errno at ERANGE. This id resets it. */
+    /**
+     * Redis's numeric SORT fails if errno is ERANGE, as it is after parsing a subnormal score,
+     * which the first SORT of a small sorted set does too. Parsing this id resets it.
+     */
     private static final Request CLEAR_ERRNO = Request.of("XRANGE", "no-key", "00", "+");
 
     private Oracle() {}
@@ -60,11 +63,11 @@ final class Oracle {
                                     : Request.of("ZRANGE", key, "0", "-1"));
             case "SORT", "SORT_RO" ->
                     request.has("ALPHA")
-                            ? List.of(
+                            ? List.of(Request.of("TYPE", key), Request.of("SORT", key, "BY", "-"))
+                            : List.of(
+                                    Request.of("SORT", key, "BY", "-", "LIMIT", "0", "0"),
                                     CLEAR_ERRNO,
-                                    Request.of("TYPE", key),
-                                    Request.of("SORT", key, "BY", "-"))
-                            : List.of(CLEAR_ERRNO, Request.of("TYPE", key));
+                                    Request.of("TYPE", key));
             default -> List.of();
         };
     }
