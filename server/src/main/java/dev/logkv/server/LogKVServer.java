@@ -122,6 +122,7 @@ public final class LogKVServer implements AutoCloseable {
                                 node,
                                 executor);
         http = port;
+        executor.pubSub().setNotifications(options.notifications());
         ScriptOptions scripts = options.scripts();
         if (scripts != null) {
             Interpreter created = scripts.createInterpreter(options.limits());

@@ -8,6 +8,7 @@ import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.Login;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Limits;
+import dev.logkv.server.executor.NotificationClasses;
 import dev.logkv.server.http.Access;
 import dev.logkv.server.net.PemFile;
 import dev.logkv.server.net.Tls;
@@ -53,9 +54,11 @@ public final class ServerOptions {
     private final InstantSource clock;
     private final ClusterOptions cluster;
     private final @Nullable ScriptOptions scripts;
+    private final NotificationClasses notifications;
 
     private ServerOptions(Builder builder) {
         bind = builder.bind;
+        notifications = builder.notifications;
         port = builder.port;
         httpPort = builder.httpPort;
         httpHosts = Set.copyOf(builder.httpHosts);
@@ -100,6 +103,7 @@ public final class ServerOptions {
         clock = other.clock;
         cluster = other.cluster;
         scripts = other.scripts;
+        notifications = other.notifications;
         check();
     }
 
@@ -162,6 +166,10 @@ public final class ServerOptions {
         return cluster;
     }
 
+    NotificationClasses notifications() {
+        return notifications;
+    }
+
     /** Returns null if scripts are disabled. */
     @Nullable ScriptOptions scripts() {
         return scripts;
@@ -218,6 +226,7 @@ public final class ServerOptions {
         private long memoryBytes = Runtime.getRuntime().maxMemory();
         private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
         private InstantSource clock = InstantSource.system();
+        private NotificationClasses notifications = NotificationClasses.NONE;
         private boolean scripts;
         private InterpreterProvider interpreter = ScriptOptions::fromClassPath;
         private Duration scriptTimeMax = Duration.ofSeconds(5);
@@ -344,6 +353,23 @@ public final class ServerOptions {
          */
         public Builder memoryBytes(long bytes) {
             memoryBytes = checked("memoryBytes", bytes, MEMORY_BYTES_MIN, Long.MAX_VALUE);
+            return this;
+        }
+
+        /**
+         * Sets which keyspace events are published from the start, in the letters of Redis's {@code
+         * notify-keyspace-events}; none by default. {@code CONFIG SET} overrides this until the
+         * server stops, or in a cluster for good.
+         */
+        public Builder notifyKeyspaceEvents(String classes) {
+            NotificationClasses parsed = NotificationClasses.parse(classes);
+            if (parsed == null) {
+                throw new IllegalArgumentException(
+                        "the classes of events are '"
+                                + classes
+                                + "'; must be letters of Ag$lshzxeKEtmdn");
+            }
+            notifications = parsed;
             return this;
         }
 

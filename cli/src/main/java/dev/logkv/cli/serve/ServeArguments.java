@@ -96,6 +96,14 @@ final class ServeArguments {
                             + " files allows.")
     int clientsMax = 16_384;
 
+    @Option(
+            names = "--notify-keyspace-events",
+            paramLabel = "CLASSES",
+            description =
+                    "Publish keyspace events of these classes, as in Redis; Spring Session needs"
+                            + " Egx. Default: none.")
+    String notifications = "";
+
     @Mixin ScriptArguments scripts = new ScriptArguments();
 
     @Mixin NodeArguments node = new NodeArguments();

@@ -72,6 +72,11 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         } else if (!given.httpHosts.isEmpty()) {
             throw CommandFailure.usage("--http-host needs --http-port");
         }
+        try {
+            options.notifyKeyspaceEvents(given.notifications);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.usage("--notify-keyspace-events: " + e.getMessage());
+        }
         addScripts(given.scripts, options);
         NodeOptions.add(given.node, bind, isMember, streams, options);
         String protection =

@@ -49,16 +49,18 @@ public final class PubSub {
         return shardChannels;
     }
 
-    /** Returns the classes of keyspace notifications, which a cluster has in its settings. */
+    /** Returns the classes of keyspace notifications, which a cluster may have in its settings. */
     @SuppressWarnings("ReferenceEquality") // equals would compare all members and shards
     public NotificationClasses notifications() {
         Cluster cluster = executor.cluster();
         if (cluster != null && cluster.topology() != topology) {
             topology = cluster.topology();
-            String setting = topology.settings().getOrDefault("notify-keyspace-events", "");
-            notifications =
-                    Objects.requireNonNullElse(
-                            NotificationClasses.parse(setting), NotificationClasses.NONE);
+            String setting = topology.settings().get("notify-keyspace-events");
+            if (setting != null) {
+                notifications =
+                        Objects.requireNonNullElse(
+                                NotificationClasses.parse(setting), NotificationClasses.NONE);
+            }
         }
         return notifications;
     }

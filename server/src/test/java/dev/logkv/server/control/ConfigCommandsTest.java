@@ -29,6 +29,13 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void notifications_givenAsAnOption_applyAgainAfterARestart() {
+        server.expect("CONFIG SET notify-keyspace-events KA", "+OK");
+        server.restart(options -> options.notifyKeyspaceEvents("Egx"));
+        server.expect("CONFIG GET notify*", "[notify-keyspace-events, gxE]");
+    }
+
+    @Test
     void set_everySettingToItsValue_succeeds() {
         List<String> settings = server.client().list("CONFIG", "GET", "*");
         for (int i = 0; i < settings.size(); i += 2) {
