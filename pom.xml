@@ -745,6 +745,17 @@
                 <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
             </properties>
         </profile>
+        <!-- Runs only the tests of real libraries, which need other programs. See docs/applications.md. -->
+        <profile>
+            <id>applications</id>
+            <modules>
+                <module>application-tests</module>
+            </modules>
+            <properties>
+                <test>dev.logkv.tests.applications.*Test</test>
+                <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+            </properties>
+        </profile>
         <!-- Packages the CLI as an archive and a Debian package, in distribution/target. -->
         <profile>
             <id>distribution</id>

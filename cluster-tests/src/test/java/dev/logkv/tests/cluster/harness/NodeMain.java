@@ -79,6 +79,8 @@ public final class NodeMain {
             case "join" -> options.join(parts[0], Integer.parseInt(parts[1]));
             case "recover" -> options.clusterRecover(value);
             case "password" -> options.password(value);
+            case "scripts" -> options.scripts(Boolean.parseBoolean(value));
+            case "notify" -> options.notifyKeyspaceEvents(value);
             case "memoryBytes" -> options.memoryBytes(Long.parseLong(value));
             case "clusterTls" ->
                     options.clusterTls(Path.of(parts[0]), Path.of(parts[1]), Path.of(parts[2]));

@@ -60,6 +60,12 @@ public final class TestNode {
         return launchJoining(member).awaitServing();
     }
 
+    /** Makes this a standalone server, for all later starts. */
+    public TestNode standalone() {
+        settings.remove("raftPort");
+        return this;
+    }
+
     /** Starts a member again and waits until it serves. */
     public TestNode restart() {
         return launch().awaitServing();
@@ -105,7 +111,10 @@ public final class TestNode {
                                 throw new IllegalStateException(
                                         this + " has exited:\n" + logTail());
                             }
-                            Reply reply = call("CLUSTER", "MYID");
+                            Reply reply =
+                                    settings.containsKey("raftPort")
+                                            ? call("CLUSTER", "MYID")
+                                            : call("PING");
                             assertThat(reply.isError()).as("%s replies %s", this, reply).isFalse();
                             return reply.text();
                         });

@@ -1,0 +1,44 @@
+package dev.logkv.tests.applications;
+
+import dev.logkv.tests.cluster.harness.Programs;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+
+/** The directories of the scenarios that are written in other languages. */
+final class Project {
+    /** Debian's packages are visible to this interpreter, but not to others on the path. */
+    static final String PYTHON =
+            System.getProperty("logkv.applications.python", "/usr/bin/python3");
+
+    private static boolean isBullMqInstalled;
+
+    private Project() {}
+
+    /** Returns a directory of the test resources, as the build has copied it. */
+    static Path directory(String name) {
+        try {
+            return Path.of(Project.class.getResource("/" + name).toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns BullMQ's directory, with the packages of its lock file installed. */
+    static Path bullMq() {
+        Path directory = directory("bullmq");
+        if (!isBullMqInstalled) {
+            Program.require("nodejs", "node", "--version");
+            Program.require("npm", "npm", "--version");
+            Programs.run(
+                    "npm",
+                    "ci",
+                    "--prefix",
+                    directory,
+                    "--ignore-scripts",
+                    "--no-audit",
+                    "--prefer-offline");
+            isBullMqInstalled = true;
+        }
+        return directory;
+    }
+}

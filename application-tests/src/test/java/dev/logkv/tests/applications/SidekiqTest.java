@@ -1,0 +1,58 @@
+package dev.logkv.tests.applications;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Sidekiq. The assertions are in {@code sidekiq/scenarios.rb}. */
+class SidekiqTest {
+    private static final Path PROJECT = Project.directory("sidekiq");
+
+    @RegisterExtension final TestServer server = new TestServer();
+
+    @BeforeAll
+    static void requirePrograms() {
+        Program.require("ruby-sidekiq", "sidekiq", "--version");
+    }
+
+    @Test
+    void scheduledJob_whenDue_runs() {
+        startWorker();
+        run("schedule");
+    }
+
+    @Test
+    void job_thatKeepsFailing_isRetriedUntilItIsDead() {
+        startWorker();
+        run("retries");
+    }
+
+    /** After SIGKILL, Sidekiq loses a running job on any server. */
+    @Test
+    void job_workerTerminated_isRunByAnother() {
+        Program worker = startWorker();
+        run("start_job");
+        worker.awaitOutput("job started");
+        worker.terminate();
+        startWorker();
+        run("recover_job");
+    }
+
+    @Test
+    void queues_serverKilled_keepTheirJobsInOrder() {
+        run("enqueue");
+        server.killAndRestart();
+        startWorker();
+        run("drain");
+    }
+
+    private Program startWorker() {
+        return server.launch(
+                PROJECT, "sidekiq", "-r./jobs.rb", "-qcritical", "-qdefault", "-c1", "-t1");
+    }
+
+    private void run(String scenario) {
+        server.launch(PROJECT, "ruby", "scenarios.rb", scenario).finish();
+    }
+}
