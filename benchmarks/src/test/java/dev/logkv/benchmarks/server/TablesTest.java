@@ -2,6 +2,8 @@ package dev.logkv.benchmarks.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,22 @@ class TablesTest {
             new RateTable.Cell(1, Workload.GET, ServerKind.REDIS);
 
     private final RateTable table = new RateTable(List.of(ServerKind.LOGKV, ServerKind.REDIS));
+
+    @Test
+    void bullMq_roundsOfTwoServers_giveTheRatioAndEachTenth() throws IOException {
+        String slowAtFirst = "a warning\ntenth 1.1\n" + "tenth 0.1\n".repeat(9);
+        var results = new EnumMap<ServerKind, List<BullMq.Round>>(ServerKind.class);
+        results.put(ServerKind.LOGKV, List.of(BullMq.Round.parse(slowAtFirst, 1_100, 0.55)));
+        results.put(
+                ServerKind.REDIS,
+                List.of(BullMq.Round.parse("tenth 0.1\n".repeat(10), 1_100, 0.22)));
+
+        assertThat(BullMq.totals(results))
+                .endsWith(
+                        List.of("LogKV", "550", "1.00", "500"),
+                        List.of("Redis", "1,100", "0.50", "200"));
+        assertThat(BullMq.tenths(results).get(1)).hasSize(11).startsWith("LogKV", "100", "1,100");
+    }
 
     @Test
     void rateTable_severalRounds_showsMediansRangesAndRatios() {
