@@ -50,7 +50,8 @@ async function run(addresses) {
   while (await queue.getJobCountByTypes('waiting', 'prioritized', 'delayed', 'active')) {
     await sleep(100);
   }
-  await assertCompleted(queue, acknowledged);
+  // BullMQ counts an error in storing a result as a failed attempt.
+  await assertCompleted(queue, acknowledged, { extraAttempts: 2 });
   console.log(`${acknowledged.length} of ${added} jobs were acknowledged, and all of those completed`);
 }
 

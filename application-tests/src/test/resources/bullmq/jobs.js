@@ -28,7 +28,7 @@ async function perform(job) {
 }
 
 // Asserts that these jobs are stored as completed, with their results, and that no job has failed.
-async function assertCompleted(queue, numbers) {
+async function assertCompleted(queue, numbers, { extraAttempts = 0 } = {}) {
   assert.equal(await queue.getFailedCount(), 0);
   const completed = new Set(await queue.getRanges(['completed'], 0, -1));
   const check = async (n) => {
@@ -36,7 +36,8 @@ async function assertCompleted(queue, numbers) {
     assert.ok(completed.has(opts.jobId), `${opts.jobId} is not completed`);
     const job = await queue.getJob(opts.jobId);
     assert.deepEqual([job.data, job.returnvalue], [data, 2 * n]);
-    assert.equal(job.attemptsMade, failsOnce(n) ? 2 : 1, opts.jobId);
+    const extra = job.attemptsMade - (failsOnce(n) ? 2 : 1);
+    assert.ok(extra >= 0 && extra <= extraAttempts, `${opts.jobId} took ${job.attemptsMade} attempts`);
     assert.ok(job.finishedOn >= job.timestamp + opts.delay, `${opts.jobId} ran early`);
   };
   for (let from = 0; from < numbers.length; from += CHECKED_AT_ONCE) {
