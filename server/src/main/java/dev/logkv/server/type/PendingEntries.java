@@ -8,6 +8,7 @@ import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ public final class PendingEntries {
 
     /** Nothing is purged in a round with more writes, so that a transaction stays in its limit. */
     private static final long PURGING_ROUND_BYTES_MAX = 128 << 10;
+
+    /** How many entries a scan steps over in the time of a search in one consumer's index. */
+    private static final int STEPS_PER_SEARCH = 8;
 
     private final Elements elements;
     private final long group;
@@ -72,15 +76,9 @@ public final class PendingEntries {
      * change or remove the entry that it gets.
      */
     public void forEach(StreamId min, StreamId max, boolean reversed, Predicate<Pending> visitor) {
-        if (count == 0 || min.isAfter(max)) {
-            return;
-        }
-        Range range = StreamId.range(prefix, min, max);
-        try (Scan scan = elements.scan(reversed ? range.reversed() : range)) {
-            for (boolean proceeds = true; proceeds && scan.next(); ) {
-                Pending entry = decode(StreamId.ofKey(scan.key()), scan.value());
-                proceeds = isAbandoned(entry) || visitor.test(entry);
-            }
+        StreamId start = reversed ? max : min;
+        while (start != null && count > 0 && !min.isAfter(max)) {
+            start = visitFrom(start, reversed ? min : max, reversed, visitor);
         }
     }
 
@@ -89,7 +87,7 @@ public final class PendingEntries {
         if (min.isAfter(max) || consumers.state(consumer).pendingCount() == 0) {
             return;
         }
-        try (Scan scan = elements.scan(StreamId.range(ownedPrefix(consumer), min, max))) {
+        try (Scan scan = scan(ownedPrefix(consumer), min, max, false)) {
             for (boolean proceeds = true; proceeds && scan.next(); ) {
                 Pending entry = stored(StreamId.ofKey(scan.key()));
                 proceeds = visitor.test(Objects.requireNonNull(entry, "a pending entry is lost"));
@@ -155,6 +153,53 @@ public final class PendingEntries {
                 deletedConsumers--;
             }
         }
+    }
+
+    /**
+     * Visits entries until it meets a long run of abandoned ones, which it need not step over.
+     * Returns the id to continue with after that run, or null at the end.
+     */
+    private @Nullable StreamId visitFrom(
+            StreamId start, StreamId end, boolean reversed, Predicate<Pending> visitor) {
+        long run = 0;
+        try (Scan scan = scan(prefix, start, end, reversed)) {
+            while (scan.next()) {
+                Pending entry = decode(StreamId.ofKey(scan.key()), scan.value());
+                run = isAbandoned(entry) ? run + 1 : 0;
+                if (run > STEPS_PER_SEARCH * consumers.count()) {
+                    return firstOwned(entry.id(), end, reversed);
+                }
+                if (run == 0 && !visitor.test(entry)) {
+                    break;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the first id from a start to an end that an existing consumer owns, or null. */
+    private @Nullable StreamId firstOwned(StreamId start, StreamId end, boolean reversed) {
+        var firsts = new TreeSet<StreamId>();
+        consumers.forEach(
+                consumer -> {
+                    if (consumer.pendingCount() > 0) {
+                        try (Scan owned =
+                                scan(ownedPrefix(consumer.number()), start, end, reversed)) {
+                            if (owned.next()) {
+                                firsts.add(StreamId.ofKey(owned.key()));
+                            }
+                        }
+                    }
+                });
+        return reversed ? firsts.pollLast() : firsts.pollFirst();
+    }
+
+    /** Opens a scan of the ids from a start to an end, which is the lower one if it is reversed. */
+    private Scan scan(byte[] keyPrefix, StreamId start, StreamId end, boolean reversed) {
+        return elements.scan(
+                reversed
+                        ? StreamId.range(keyPrefix, end, start).reversed()
+                        : StreamId.range(keyPrefix, start, end));
     }
 
     /** Returns whether none of a deleted consumer's entries is left. */

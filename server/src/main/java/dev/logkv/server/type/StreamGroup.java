@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * group after any change. Not thread-safe.
  */
 public final class StreamGroup {
-    private static final int ENCODED_BYTES_MAX = StreamId.BYTES + 7 * Varints.BYTES_MAX;
+    private static final int ENCODED_BYTES_MAX = StreamId.BYTES + 6 * Varints.BYTES_MAX;
 
     private final StreamValue stream;
     private final Elements elements;
