@@ -191,6 +191,14 @@ public final class Call {
         keyspace.overlay().reserve(bytes);
     }
 
+    /**
+     * Returns whether the command, or the transaction or script that it is part of, has used half
+     * of the limit for its writes or for its reply.
+     */
+    public boolean isHalfFull() {
+        return keyspace.overlay().isHalfFull() || reply.isHalfFull();
+    }
+
     /** Returns the first of some keys that exists, or null. Fails if it has another type. */
     public @Nullable Item firstExisting(List<byte[]> names, Type type) {
         for (byte[] name : names) {

@@ -133,7 +133,7 @@ public final class StreamClaims {
 
     /**
      * Writes the cursor to continue with, the claimed entries, and the ids of deleted ones. It
-     * stops before the write limit.
+     * stops before the limits for writes and replies.
      */
     private void claimFrom(StreamGroup group, StreamId from, long countMax) {
         var deleted = new ArrayList<StreamId>();
@@ -149,7 +149,7 @@ public final class StreamClaims {
                             long done = claimed + deleted.size();
                             if (attempts[0]-- == 0
                                     || done == countMax
-                                    || (done > 0 && call.keyspace().overlay().isHalfFull())) {
+                                    || (done > 0 && call.isHalfFull())) {
                                 cursor[0] = old.id();
                                 return false;
                             }

@@ -136,7 +136,7 @@ public final class StreamReads {
         return true;
     }
 
-    /** Stops before the write limit, so that a read without a count can drain any backlog. */
+    /** Stops before the limits, so that a read without a count can drain any backlog. */
     private long deliver(StreamGroup group, long consumer) {
         PendingEntries pending = group.pending();
         long[] left = {countMax};
@@ -153,7 +153,7 @@ public final class StreamReads {
                                         pending.get(entry.id()),
                                         new Pending(entry.id(), consumer, call.now(), 1));
                             }
-                            return --left[0] > 0 && !call.keyspace().overlay().isHalfFull();
+                            return --left[0] > 0 && !call.isHalfFull();
                         });
     }
 

@@ -47,6 +47,11 @@ public final class ReplyBuffer {
         return length;
     }
 
+    /** Returns whether the current top-level reply has used half of its limit. */
+    public boolean isHalfFull() {
+        return length - replyStart > replyBytesMax / 2;
+    }
+
     public boolean isResp3() {
         return resp3;
     }

@@ -107,6 +107,52 @@ class StreamGroupsTest {
         }
     }
 
+    @Test
+    void readAndClaim_ofMoreThanFitsAReply_proceedInParts() {
+        int count = 100;
+        server.restart(options -> options.memoryBytes(4 << 20));
+        for (int id = 1; id <= count; id++) {
+            server.client().call("XADD", "s", id, "f", "v".repeat(20_000));
+        }
+        server.run("XGROUP CREATE s g 0");
+        assertThat(server.run("XRANGE s - +")).startsWith("-OOM the reply exceeds");
+
+        for (String reply = ""; !reply.equals("*nil"); ) {
+            reply = server.run("XREADGROUP GROUP g a STREAMS s >");
+            assertThat(reply).doesNotStartWith("-");
+        }
+        String cursor = "0";
+        while (!cursor.equals("0-0")) {
+            String reply = server.run("XAUTOCLAIM s g b 0 " + cursor);
+            assertThat(reply).doesNotStartWith("-");
+            cursor = reply.substring(1, reply.indexOf(','));
+        }
+        server.expect("XPENDING s g", "[:100, 1-0, 100-0, [[b, 100]]]");
+    }
+
+    @Test
+    void pendingEntries_amidThoseOfADeletedConsumer_areAllFound() {
+        int count = 4_000;
+        addAll(server, "s", count);
+        server.run("XGROUP CREATE s g 0");
+        server.run("XREADGROUP GROUP g deleted STREAMS s >");
+        server.run("XCLAIM s g a 0 1001 3000");
+        server.run("XCLAIM s g b 0 1000 1003 2000");
+        server.run("XGROUP CREATECONSUMER s g idle");
+        server.expect("XGROUP DELCONSUMER s g deleted", ":3995");
+
+        expect(
+                server,
+                """
+                XPENDING s g => [:5, 1000-0, 3000-0, [[a, 2], [b, 3]]]
+                XPENDING s g 1002 2999 9 => [[1003-0, b, :0, :2], [2000-0, b, :0, :2]]
+                XPENDING s g 2001 2999 9 => []
+                XAUTOCLAIM s g c 1 0 => [0-0, [], []]
+                XAUTOCLAIM s g c 0 0 COUNT 4 JUSTID => [3000-0, [1000-0, 1001-0, 1003-0, 2000-0], []]
+                XPENDING s g => [:5, 1000-0, 3000-0, [[a, 1], [c, 4]]]
+                """);
+    }
+
     /** Deleting any of these one by one would exceed what a command may write. */
     @Test
     void bulkDeletions_beyondTheWriteLimit_succeed() {
