@@ -145,6 +145,15 @@ class CommitContractTest {
     }
 
     @Test
+    void commit_failsAfterAReadResolvedTheLastId_endsItsWait() throws Exception {
+        hold(client, "XADD stream 5 f v", "XREAD BLOCK 0 STREAMS stream $", "PING").fail();
+        RespClient writer = connect();
+        writer.run("XADD stream 5 f v");
+        writer.run("XADD stream 6 f v");
+        assertThat(read(client, 3)).containsExactly(FAILURE, FAILURE, "+PONG");
+    }
+
+    @Test
     void command_largerThanACommit_isRefusedAndChangesNothing() {
         String refusal = "OOM the data that the command writes exceeds the limit";
         String half = "x".repeat((int) BYTES_MAX / 2);

@@ -237,7 +237,7 @@ public final class Call {
             IntFunction<Wait.Condition> conditions,
             byte[][] request,
             long timeoutMillis) {
-        reserve((long) names.size() * Caller.REGISTRATION_BYTES);
+        reserve((long) names.size() * Wait.KEY_BYTES);
         var byKey = new HashMap<Key, Wait.Condition>();
         for (int i = 0; i < names.size(); i++) {
             byKey.putIfAbsent(new Key(caller.database(), names.get(i)), conditions.apply(i));

@@ -3,7 +3,7 @@ package dev.logkv.server.command;
 /** What a command on data knows about the client that sent it. */
 public interface Caller {
 
-    /** The estimated heap overhead of a subscription, or of a key that is watched or awaited. */
+    /** The estimated heap overhead of a subscription, or of a key that is watched. */
     int REGISTRATION_BYTES = 256;
 
     /** Returns the selected database. */

@@ -183,9 +183,10 @@ public final class StreamReads {
 
     /** Waits with each {@code $} replaced by the id that it stands for now. */
     private void await(List<byte[]> names, List<StreamId> positions) {
-        byte[][] resolved = call.request().clone();
+        byte[][] resolved = call.request();
         for (int i = 0; i < names.size(); i++) {
             if (StreamArguments.is(resolved[options.idIndex(i)], '$')) {
+                resolved = resolved == call.request() ? resolved.clone() : resolved;
                 resolved[options.idIndex(i)] = Text.bytes(positions.get(i).toString());
             }
         }

@@ -5,36 +5,52 @@ import dev.logkv.server.command.Wait;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.resp.ReplyBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of a lane that wait for keys, in the order in which they started to wait. */
+/**
+ * The clients of a lane that wait for keys. Those that wait for the same condition of a key compete
+ * for its elements, and are served in the order in which they started to wait.
+ */
 final class BlockedClients {
 
     /** A blocked request. The timer is null if it waits forever. */
-    record Blocked(Command command, Wait awaited, long ticket, @Nullable Future<?> timer) {}
+    record Blocked(Command command, Wait awaited, @Nullable Future<?> timer) {}
 
     /** A client that can be served from a key. */
     record Resumption(Client client, Blocked blocked, Key key) {}
 
-    private record Waiter(Client client, Wait.Condition condition) {}
-
     /** The clients that wait for one key. */
     private static final class Waiters {
-        final TreeMap<Long, Waiter> byTicket = new TreeMap<>();
+        /** No set is empty. */
+        final Map<Wait.Condition, LinkedHashSet<Client>> byCondition =
+                LinkedHashMap.newLinkedHashMap(1);
 
-        /** The number of conditions that the key's absence meets. */
-        int metByAbsence;
+        /** The conditions that the key's last change may have met, or null for all. */
+        @Nullable ArrayDeque<Wait.Condition> unchecked;
 
-        /** The clients with lower tickets have been checked since the key last changed. */
-        long uncheckedTicket;
+        void add(Wait.Condition condition, Client client) {
+            byCondition
+                    .computeIfAbsent(condition, _ -> LinkedHashSet.newLinkedHashSet(1))
+                    .add(client);
+        }
+
+        void remove(Wait.Condition condition, Client client) {
+            byCondition.computeIfPresent(
+                    condition,
+                    (_, clients) -> {
+                        clients.remove(client);
+                        return clients.isEmpty() ? null : clients;
+                    });
+        }
     }
 
     private final Executor executor;
@@ -48,8 +64,6 @@ final class BlockedClients {
 
     /** The clients whose timeout has passed. They wait until a round replies. */
     private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
-
-    private long nextTicket;
 
     BlockedClients(Executor executor, Lane lane) {
         this.executor = executor;
@@ -84,16 +98,25 @@ final class BlockedClients {
                 wait.timeoutMillis() == 0
                         ? null
                         : executor.schedule(() -> expire(client), wait.timeoutMillis());
-        long ticket = nextTicket++;
-        client.blocked = new Blocked(command, wait, ticket, timer);
+        client.blocked = new Blocked(command, wait, timer);
         all.add(client);
         client.beginWait(wait.request(), wait.conditions().size());
         wait.conditions()
                 .forEach(
-                        (key, condition) -> {
-                            Waiters waiters = byKey.computeIfAbsent(key, _ -> new Waiters());
-                            waiters.byTicket.put(ticket, new Waiter(client, condition));
-                            waiters.metByAbsence += condition.isMetByAbsence() ? 1 : 0;
+                        (key, condition) ->
+                                byKey.computeIfAbsent(key, _ -> new Waiters())
+                                        .add(condition, client));
+    }
+
+    /** Ends the wait that a client has just begun with the round's error, if the commit fails. */
+    void failWithRound(Client client) {
+        Blocked begun = Objects.requireNonNull(client.blocked);
+        lane.outbox()
+                .afterCommit(
+                        error -> {
+                            if (error != null && begun.equals(client.blocked)) {
+                                interrupt(client, error);
+                            }
                         });
     }
 
@@ -110,15 +133,12 @@ final class BlockedClients {
         if (blocked.timer() != null) {
             blocked.timer().cancel(false);
         }
-        for (Key key : blocked.awaited().conditions().keySet()) {
+        for (Map.Entry<Key, Wait.Condition> awaited : blocked.awaited().conditions().entrySet()) {
             byKey.computeIfPresent(
-                    key,
+                    awaited.getKey(),
                     (_, waiters) -> {
-                        Waiter left = waiters.byTicket.remove(blocked.ticket());
-                        if (left != null && left.condition().isMetByAbsence()) {
-                            waiters.metByAbsence--;
-                        }
-                        return waiters.byTicket.isEmpty() ? null : waiters;
+                        waiters.remove(awaited.getValue(), client);
+                        return waiters.byCondition.isEmpty() ? null : waiters;
                     });
         }
         return true;
@@ -127,7 +147,7 @@ final class BlockedClients {
     void modified(Key key) {
         Waiters waiters = byKey.isEmpty() ? null : byKey.get(key);
         if (waiters != null) {
-            waiters.uncheckedTicket = 0;
+            waiters.unchecked = null;
             changed.add(key);
         }
     }
@@ -185,28 +205,26 @@ final class BlockedClients {
 
     /** If the key cannot be read, the next client runs, and its command reports the failure. */
     private @Nullable Client firstReady(Key key, Waiters waiters) {
+        if (waiters.unchecked == null) {
+            waiters.unchecked = new ArrayDeque<>(waiters.byCondition.keySet());
+        }
         Item item = null;
-        Wait.Condition unmet = null;
-        for (Map.Entry<Long, Waiter> entry :
-                waiters.byTicket.tailMap(waiters.uncheckedTicket).entrySet()) {
-            Waiter waiter = entry.getValue();
-            Wait.Condition condition = waiter.condition();
-            waiters.uncheckedTicket = entry.getKey() + 1;
+        for (var unchecked = waiters.unchecked; !unchecked.isEmpty(); unchecked.remove()) {
+            Wait.Condition condition = unchecked.element();
+            LinkedHashSet<Client> clients = waiters.byCondition.get(condition);
+            if (clients == null) {
+                continue;
+            }
             try {
                 if (item == null) {
                     item = lane.keyspace().database(key.database()).peek(key.name());
                 }
-                if (!item.exists() && waiters.metByAbsence == 0) {
-                    return null;
-                }
-                if (!condition.equals(unmet)
-                        && (item.exists() ? condition.isMetBy(item) : condition.isMetByAbsence())) {
-                    return waiter.client();
+                if (item.exists() ? condition.isMetBy(item) : condition.isMetByAbsence()) {
+                    return clients.getFirst();
                 }
             } catch (RuntimeException _) {
-                return waiter.client();
+                return clients.getFirst();
             }
-            unmet = condition;
         }
         return null;
     }

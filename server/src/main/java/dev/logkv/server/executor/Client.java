@@ -4,6 +4,7 @@ import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Wait;
 import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.storage.Bytes;
@@ -362,7 +363,7 @@ public final class Client implements Caller {
 
     /** Starts to wait with a request, for which the server has registered a number of keys. */
     void beginWait(byte[][] request, int keys) {
-        waitingBytes = RequestParser.heapBytes(request) + (long) keys * REGISTRATION_BYTES;
+        waitingBytes = RequestParser.heapBytes(request) + (long) keys * Wait.KEY_BYTES;
         executor.statistics().add(Statistics.Gauge.BLOCKED_CLIENTS, 1);
     }
 

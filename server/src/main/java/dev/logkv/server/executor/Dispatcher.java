@@ -282,6 +282,10 @@ public final class Dispatcher {
         } else if (wait != null) {
             reply.truncate(from);
             current.blocked().block(client, command, wait);
+            if (wait.request() != request) {
+                // Its arguments were resolved from data that may never be committed.
+                current.blocked().failWithRound(client);
+            }
         } else if (client.gather != null) {
             outbox.endPart(client, client.gather, from);
             client.moveTo(executor.lanes().home(), request);

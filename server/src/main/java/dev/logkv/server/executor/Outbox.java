@@ -117,16 +117,19 @@ final class Outbox {
         replies.truncate(from);
         messageBytes += part.length;
         client.round = round;
-        outputs.add(
-                new Action(
-                        error -> {
-                            if (error == null) {
-                                gather.add(part, wrote);
-                            } else {
-                                gather.fail(error);
-                            }
-                        },
-                        dependence));
+        afterCommit(
+                error -> {
+                    if (error == null) {
+                        gather.add(part, wrote);
+                    } else {
+                        gather.fail(error);
+                    }
+                });
+    }
+
+    /** Queues an action. It gets the error that a reply in its place would become, or null. */
+    void afterCommit(Consumer<@Nullable String> action) {
+        outputs.add(new Action(action, dependence));
     }
 
     /** Queues a reply that no command produced. */
@@ -170,14 +173,12 @@ final class Outbox {
             return false;
         }
         messageBytes += bytesOf(publication);
-        outputs.add(
-                new Action(
-                        error -> {
-                            if (error == null) {
-                                target.accept(publication);
-                            }
-                        },
-                        dependence));
+        afterCommit(
+                error -> {
+                    if (error == null) {
+                        target.accept(publication);
+                    }
+                });
         return true;
     }
 

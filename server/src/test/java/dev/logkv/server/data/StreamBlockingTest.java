@@ -70,6 +70,27 @@ class StreamBlockingTest {
         assertThat(rewound.read()).isEqualTo("[[s, [[3-0, [f, v]]]]]");
     }
 
+    @Test
+    void readers_ofInterleavedGroups_areServedInOrderWithinEach() {
+        server.run("XGROUP CREATE s g $ MKSTREAM");
+        server.run("XGROUP CREATE s h $");
+        List<RespClient> readers =
+                Stream.of("g", "h", "g", "h", "g")
+                        .map(
+                                group ->
+                                        "XREADGROUP GROUP "
+                                                + group
+                                                + " c COUNT 1 BLOCK 0 STREAMS s >")
+                        .map(server::block)
+                        .toList();
+        List.of("MULTI", "XADD s 1 f v", "XADD s 2 f v", "EXEC", "XADD s 3 f v")
+                .forEach(server::run);
+
+        for (int i = 0; i < readers.size(); i++) {
+            assertThat(readers.get(i).read()).isEqualTo("[[s, [[" + (i / 2 + 1) + "-0, [f, v]]]]]");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"DEL s", "SET s v", "FLUSHALL", "SWAPDB 0 1", "RENAME s t", "PEXPIRE s 1"})
