@@ -26,6 +26,9 @@ final class Guard implements AutoCloseable {
     /** A run that leaves the heap larger by this much is followed by a full collection. */
     private static final int GARBAGE_BYTES_MAX = 8 << 20;
 
+    /** The most registers that a Lua function can have. */
+    private static final int REGISTERS_MAX = 250;
+
     private static final long WATCH_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Far beyond any real limit, and safe to add to. */
@@ -202,6 +205,9 @@ final class Guard implements AutoCloseable {
         try {
             enterJava();
             clearHook(thread);
+            // During a hook, Lua cuts the function's frame to 20 slots above the last value. The
+            // collector would then shrink the stack below the function's registers.
+            Native.call(Api.CHECKSTACK, thread, REGISTERS_MAX);
             collect();
             check();
         } catch (Throwable e) {

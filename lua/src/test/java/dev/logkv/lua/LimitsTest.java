@@ -161,6 +161,25 @@ class LimitsTest {
         assertThat(LUA.run(script)).contains("-ERR").contains(message);
     }
 
+    /** The collection starts when the frame ends at the result of {@code upper}. */
+    @Test
+    void collection_betweenInstructions_keepsAllRegisters() {
+        String script =
+                """
+                local f = loadstring([[
+                  local s = ...
+                  for i = 1, 100 do
+                    s = s .. 'a'
+                    type(s:upper())
+                    local ]] .. ('a, '):rep(180) .. [[b = {}
+                  end
+                  return #s]])
+                local live = ('x'):rep(3e6)
+                return coroutine.wrap(f)(('a'):rep(1e5))""";
+
+        assertThat(LUA.run(script)).isEqualTo(":100100");
+    }
+
     /** Unpatched Lua 5.1.5 writes beyond its stack here. */
     @Test
     void varargFunction_withManyMissingArguments_runs() {

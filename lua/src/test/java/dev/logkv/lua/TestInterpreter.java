@@ -18,10 +18,13 @@ final class TestInterpreter implements AutoCloseable {
     /** Answers {@code redis.call}; by default with the first argument as a raw reply. */
     UnaryOperator<byte[]> server = name -> name;
 
-    TestInterpreter(Duration time) {
+    TestInterpreter(Duration time, int memoryBytes) {
         interpreter =
-                new LuaProvider()
-                        .create(new Interpreter.Limits(time, MEMORY_BYTES, TRANSFER_BYTES));
+                new LuaProvider().create(new Interpreter.Limits(time, memoryBytes, TRANSFER_BYTES));
+    }
+
+    TestInterpreter(Duration time) {
+        this(time, MEMORY_BYTES);
     }
 
     TestInterpreter() {
