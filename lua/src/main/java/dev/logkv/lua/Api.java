@@ -35,6 +35,7 @@ final class Api {
     static final MemorySegment INSERT = Native.lua("lua_insert");
     static final MemorySegment ISCFUNCTION = Native.lua("lua_iscfunction");
     static final MemorySegment ISNUMBER = Native.lua("lua_isnumber");
+    static final MemorySegment ISREADONLYTABLE = Native.lua("lua_isreadonlytable");
     static final MemorySegment L_LOADBUFFER = Native.lua("luaL_loadbuffer");
     static final MemorySegment L_NEWSTATE = Native.lua("luaL_newstate");
     static final MemorySegment L_REF = Native.lua("luaL_ref");

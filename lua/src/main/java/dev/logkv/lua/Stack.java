@@ -190,8 +190,19 @@ final class Stack {
 
     /** Pops a value into the writable table below it. */
     void setElement(int position) {
+        setElement(-2, position);
+    }
+
+    /** Pops a value into a writable table. */
+    void setElement(int table, int position) {
         guard.charge(OBJECT_BYTES);
-        Native.call(Api.RAWSETI, state, -2, position);
+        Native.call(Api.RAWSETI, state, table, position);
+    }
+
+    /** Copies an element within a writable table, whose index is positive. */
+    void copyElement(int table, int from, int to) {
+        Native.call(Api.RAWGETI, state, table, from);
+        setElement(table, to);
     }
 
     /** Pops a value into the writable table below it. */

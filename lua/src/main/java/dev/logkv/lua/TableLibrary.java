@@ -1,8 +1,13 @@
 package dev.logkv.lua;
 
 /**
- * Wraps {@code table.sort}. Without an order function it runs no Lua code, so it cannot be aborted,
- * and comparing long strings can take hours. A sort of many bytes therefore gets such a function.
+ * Replaces the table functions whose loops in C cannot be aborted.
+ *
+ * <p>{@code insert} and {@code remove} move up to 2^32 elements, present or not: for example when a
+ * timestamp is passed as the position, and becomes negative as a 32-bit integer.
+ *
+ * <p>Without an order function, {@code sort} runs no Lua code, and comparing long strings can take
+ * hours. A sort of many bytes therefore gets such a function.
  */
 final class TableLibrary {
     /** The most that is sorted in C, counting each element as its length plus a fixed cost. */
@@ -23,16 +28,63 @@ final class TableLibrary {
 
     static void define(Machine machine) {
         machine.define("sort", new TableLibrary(machine)::sort);
+        machine.define("insert", TableLibrary::insert);
+        machine.define("remove", TableLibrary::remove);
+    }
+
+    private static int insert(Stack lua) {
+        int end = length(lua) + 1;
+        int count = lua.size();
+        if (count != 2 && count != 3) {
+            throw new LuaError("wrong number of arguments to 'insert'");
+        }
+        int position = count == 2 ? end : (int) lua.integerArgument(2);
+        requireWritable(lua);
+        for (int i = end; i > position; i--) {
+            lua.copyElement(1, i - 1, i);
+        }
+        lua.setElement(1, position);
+        return 0;
+    }
+
+    private static int remove(Stack lua) {
+        int last = length(lua);
+        int position = (int) lua.integerArgument(2, last);
+        if (position < 1 || position > last) {
+            return 0;
+        }
+        requireWritable(lua);
+        lua.getElement(1, position);
+        for (int i = position; i < last; i++) {
+            lua.copyElement(1, i + 1, i);
+        }
+        lua.pushNil();
+        lua.setElement(1, last);
+        return 1;
+    }
+
+    /** Returns the length of the first argument, which must be a table. */
+    private static int length(Stack lua) {
+        if (lua.type(1) != Type.TABLE) {
+            throw lua.wrongType(1, "table");
+        }
+        return (int) Native.call(Api.OBJLEN, lua.state(), 1);
+    }
+
+    private static void requireWritable(Stack lua) {
+        if ((int) Native.call(Api.ISREADONLYTABLE, lua.state(), 1) != 0) {
+            lua.push("Attempt to modify a readonly table");
+            throw LuaError.ofTop();
+        }
     }
 
     private int sort(Stack lua) {
-        if (lua.type(1) != Type.TABLE) {
-            throw lua.wrongType(1, "table");
-        } else if (!lua.isAbsent(2) && lua.type(2) != Type.FUNCTION) {
+        int length = length(lua);
+        if (!lua.isAbsent(2) && lua.type(2) != Type.FUNCTION) {
             throw lua.wrongType(2, "function");
         }
         lua.resize(2);
-        if (lua.isAbsent(2) && isLarge(lua)) {
+        if (lua.isAbsent(2) && isLarge(lua, length)) {
             lua.pop(1);
             lua.getElement(Api.REGISTRY, lessThan);
         }
@@ -42,9 +94,8 @@ final class TableLibrary {
         return 0;
     }
 
-    private static boolean isLarge(Stack lua) {
-        long length = Native.call(Api.OBJLEN, lua.state(), 1);
-        long bytes = length * ELEMENT_BYTES;
+    private static boolean isLarge(Stack lua, int length) {
+        long bytes = (long) length * ELEMENT_BYTES;
         for (int i = 1; i <= length && bytes <= NATIVE_BYTES_MAX; i++) {
             bytes += lua.getElement(1, i) == Type.STRING ? lua.toSegment(-1).byteSize() : 0;
             lua.pop(1);

@@ -394,11 +394,13 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets the memory beyond which a script is aborted without effects; 128 MiB by default. It
-         * is outside the heap.
+         * Sets the memory beyond which a script is aborted without effects; 128 MiB by default, and
+         * between 1 MiB and 2 GiB. It is outside the heap.
          */
         public Builder scriptBytesMax(long bytes) {
-            scriptBytesMax = checked("scriptBytesMax", bytes, 1 << 20, Long.MAX_VALUE);
+            // With more, a table could reach Lua's maximum size. That error crashes the JVM if a
+            // library function causes it.
+            scriptBytesMax = checked("scriptBytesMax", bytes, 1 << 20, 2L << 30);
             return this;
         }
 

@@ -100,8 +100,8 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             options.scriptTimeMax(given.timeMax);
         }
         if (given.bytesMax != null) {
-            if (given.bytesMax < 1 << 20) {
-                throw CommandFailure.usage("--script-memory must be at least 1 MiB");
+            if (given.bytesMax < 1 << 20 || given.bytesMax > 2L << 30) {
+                throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
             }
             options.scriptBytesMax(given.bytesMax);
         }
