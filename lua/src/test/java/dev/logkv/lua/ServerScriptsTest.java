@@ -49,6 +49,16 @@ class ServerScriptsTest {
     }
 
     @Test
+    void ping_inScriptOfSubscriber_isNotAMessage() {
+        try (var client = new RespClient(server.address())) {
+            client.call("HELLO", 3);
+            client.call("SUBSCRIBE", "channel");
+
+            assertThat(client.call("EVAL", "return redis.call('ping')", 0)).isEqualTo("+PONG");
+        }
+    }
+
+    @Test
     void abortedScript_hasNoEffects() {
         try (var client = new RespClient(server.address())) {
             String script = "redis.call('set', 'undone', 1) pcall(string.rep, 'a', 2^30)";

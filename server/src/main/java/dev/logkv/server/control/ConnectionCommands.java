@@ -122,7 +122,8 @@ public final class ConnectionCommands {
             throw CommandException.wrongArity("ping");
         }
         byte[] message = call.count() == 2 ? call.argument(1) : null;
-        if (!call.reply().isResp3() && executor.pubSub().isSubscribed(Client.of(call))) {
+        Client client = Client.of(call);
+        if (!client.isResp3() && executor.pubSub().isSubscribed(client)) {
             call.reply()
                     .bulks(List.of(Text.bytes("pong"), message == null ? Bytes.EMPTY : message));
         } else if (message == null) {
