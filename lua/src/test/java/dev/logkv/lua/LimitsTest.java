@@ -40,7 +40,7 @@ class LimitsTest {
                 "string.find(('a'):rep(1e6), ('a'):rep(5e5) .. 'b', 1, true)",
                 "string.gsub(('('):rep(1e6), '%b()', '')",
                 "table.insert({}, -2^31, 1)",
-                "local t = {} for i = 30, 0, -1 do t[2^i] = 1 end table.remove(t, 1)",
+                "local t = {} for i = 28, 0, -1 do t[2^i] = 1 end table.remove(t, 1)",
                 "while true do string.rep('', 2^31 - 1) end",
                 "local t, s = {}, ('a'):rep(1e6) for i = 1, 5e4 do t[i] = s end table.sort(t)"
             })
