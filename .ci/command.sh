@@ -54,21 +54,26 @@ done
 expect "java -jar" "4411.99" "$JAVA_HOME/bin/java" -jar "$work"/logkv-*/lib/logkv-cli-*.jar get "a store" btc
 expect "no JDK" "apt-get install" env -i PATH=/usr/bin:/bin LOGKV_JDK_DIRS=/nowhere ./kv --version
 
-# Sends a request to the address that the server's log gives after a prefix, and prints the answer.
+# Prints the port that the server's log gives after a prefix.
+port() {
+    sed -n "s|.* ${1}127.0.0.1:\([0-9]*\).*|\1|p" "$work/server.log"
+}
+# Sends a request to that port, and prints the answer.
 ask() {
-    local port
-    port=$(sed -n "s|.* ${1}127.0.0.1:\([0-9]*\).*|\1|p" "$work/server.log")
-    exec 3<>"/dev/tcp/127.0.0.1/$port"
+    exec 3<>"/dev/tcp/127.0.0.1/$(port "$1")"
     printf '%b' "$2" >&3
     cat <&3
 }
-"${command[@]}" ./kv serve "a store" --port 0 --http-port 0 2>"$work/server.log" &
+"${command[@]}" ./kv serve "a store" --port 0 --http-port 0 --scripts 2>"$work/server.log" &
 server=$!
 for _ in $(seq 300); do
     ! grep -q 'ready for' "$work/server.log" || break
     sleep 0.1
 done
 expect "serve" "4411.99" ask "clients on " 'KV.GET "" btc\r\nQUIT\r\n'
+expect "scripts" ":42" ask "clients on " 'EVAL "return 6*7" 0\r\nQUIT\r\n'
+url=redis://127.0.0.1:$(port "clients on ")
+expect "migrate connects" "are the same server" "${command[@]}" ./kv migrate "$url" "$url"
 expect "metrics" "jvm_gc_" ask "at http://" 'GET /metrics HTTP/1.0\r\n\r\n'
 expect "status" '"verdict"' ask "at http://" 'GET /status.json HTTP/1.0\r\n\r\n'
 expect "chart library" "leeoniya/uPlot" ask "at http://" 'GET /assets/uplot.js HTTP/1.0\r\n\r\n'
