@@ -1,5 +1,6 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.client.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,28 @@ final class Deployment implements AutoCloseable {
             }
         }
         throw Objects.requireNonNull(first);
+    }
+
+    /**
+     * Fails unless the masters of a cluster are at the addresses that it announces. Seen through a
+     * tunnel or a mapped port, such an address may be another server's, which must not be emptied.
+     */
+    void checkAddresses() {
+        Topology known = topology();
+        if (!known.isCluster()) {
+            return;
+        }
+        for (Endpoint master : known.masters()) {
+            Reply slots = call(master, "CLUSTER", "SLOTS");
+            if (slots.refusal() != null
+                    || !Topology.of(slots, master, login)
+                            .members()
+                            .containsValue(known.members().get(master))) {
+                throw CommandFailure.unusable(
+                        "the %s announces a master at %s, but from here that is a server outside its cluster"
+                                .formatted(side(), master));
+            }
+        }
     }
 
     /** Returns the master that has a key or a bucket. */

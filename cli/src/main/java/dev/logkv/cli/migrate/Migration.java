@@ -7,11 +7,15 @@ import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.migrate.Report.Kind;
 import dev.logkv.server.client.Endpoint;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -96,17 +100,21 @@ final class Migration implements AutoCloseable {
         report.copiedKeys =
                 eachDatabase(index -> progress.retry(() -> new KeyCopier(job, index)).run());
         progress.begin("copying buckets", ProgressBar.UNKNOWN);
-        report.copiedEntries = eachBucket(bucket -> new BucketCopier(job, bucket).copy());
+        report.copiedEntries =
+                eachBucket(this::sourceBuckets, bucket -> new BucketCopier(job, bucket).copy());
 
         progress.begin("verifying", keyCount);
         report.verifiedKeys =
                 eachDatabase(index -> progress.retry(() -> new KeyVerifier(job, index)).run());
         progress.begin("verifying buckets", ProgressBar.UNKNOWN);
-        report.verifiedEntries = eachBucket(bucket -> new BucketCopier(job, bucket).verify());
+        report.verifiedEntries =
+                eachBucket(this::allBuckets, bucket -> new BucketCopier(job, bucket).verify());
         reportWrites(progress.retry(writes::since));
     }
 
     private void checkServers() {
+        source.checkAddresses();
+        target.checkAddresses();
         Set<String> sourceIds = from.identities();
         Set<String> targetIds = to.identities();
         if (!Collections.disjoint(sourceIds, targetIds)) {
@@ -160,6 +168,9 @@ final class Migration implements AutoCloseable {
                                         ? ""
                                         : " and "
                                                 + Report.count(bucketCount, "bucket", "buckets")));
+        if (from.optional("COMMAND", "INFO", "SET").isEmpty()) {
+            progress.warn("the source refuses COMMAND INFO, so writes to it may go unnoticed");
+        }
         long shift = job.clocks().largestShift();
         report.clockShiftMillis = shift;
         if (shift != 0) {
@@ -197,10 +208,10 @@ final class Migration implements AutoCloseable {
 
     private long eachDatabase(IntToLongFunction work) {
         long sum = 0;
-        for (int index : progress.retry(from::databases)) {
+        for (int index : progress.retry(this::allDatabases)) {
             source.select(index);
             target.select(index);
-            if (progress.retry(() -> targetHas(index))) {
+            if (progress.retry(() -> bothHave(index))) {
                 sum += work.applyAsLong(index);
             }
         }
@@ -209,21 +220,35 @@ final class Migration implements AutoCloseable {
         return sum;
     }
 
-    private boolean targetHas(int database) {
+    /** Includes the target's, because a source that restarts may lose a whole database. */
+    private Set<Integer> allDatabases() {
+        Set<Integer> indexes = from.databases();
+        indexes.addAll(to.databases());
+        return indexes;
+    }
+
+    private boolean bothHave(int database) {
+        long keyCount;
+        try {
+            keyCount = from.keyCount();
+        } catch (Refusal e) {
+            report.add(Kind.DIFFERS, Subject.database(database), e.reason());
+            return false;
+        }
         try {
             to.keyCount();
             return true;
         } catch (Refusal e) {
-            String keys = Report.count(from.keyCount(), "key", "keys");
+            String keys = Report.count(keyCount, "key", "keys");
             report.add(Kind.NOT_COPIED, Subject.database(database), keys + "; " + e.reason());
             return false;
         }
     }
 
-    private long eachBucket(ToLongFunction<byte[]> work) {
+    private long eachBucket(Supplier<Collection<byte[]>> buckets, ToLongFunction<byte[]> work) {
         boolean hasBuckets = progress.retry(to::isLogKV);
         long sum = 0;
-        for (byte[] bucket : progress.retry(this::sourceBuckets)) {
+        for (byte[] bucket : progress.retry(buckets)) {
             if (hasBuckets) {
                 sum += work.applyAsLong(bucket);
             } else {
@@ -231,6 +256,16 @@ final class Migration implements AutoCloseable {
             }
         }
         return sum;
+    }
+
+    /** With a Redis source, the target's buckets are not part of the migration. */
+    private Collection<byte[]> allBuckets() {
+        Set<byte[]> names = new TreeSet<>(Arrays::compareUnsigned);
+        names.addAll(sourceBuckets());
+        if (from.isLogKV()) {
+            names.addAll(to.buckets());
+        }
+        return names;
     }
 
     /** A node lists only the buckets of the shards that it leads. */

@@ -100,7 +100,7 @@ class MigrateGuardsTest {
                 """
                 user default on nopass ~* bucket~* +@all
                 user all on nopass %R~* bucket%R~* +@read +@connection +info +time
-                user some on nopass %R~a* +@read +@connection +info +time
+                user some on nopass %R~a* +@read +info +time
                 """;
         Path file = Files.writeString(temp.resolve("users.acl"), users);
         Server source = servers.logkv(ServerOptions.builder().aclFile(file));
@@ -112,9 +112,11 @@ class MigrateGuardsTest {
                 Cli.run("migrate", source.url().replace("//", "//all@"), servers.logkv().url());
 
         assertThat(some.exitCode()).isEqualTo(1);
-        assertThat(some.err()).contains("not copied: key 'b'", "NOPERM", "grant bucket%R~*");
+        assertThat(some.err())
+                .contains("not copied: key 'b'", "NOPERM", "grant bucket%R~*", "may go unnoticed");
         assertThat(some.out()).startsWith("copied 1 key and").endsWith(": 2 problems\n");
         assertThat(all.exitCode()).as(all.err()).isZero();
+        assertThat(all.err()).doesNotContain("unnoticed");
     }
 
     @Test

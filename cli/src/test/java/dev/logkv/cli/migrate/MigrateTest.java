@@ -216,6 +216,21 @@ class MigrateTest {
     }
 
     @Test
+    void verification_ofADatabaseAndABucketThatTheSourceLacks_namesTheirKeys() throws IOException {
+        Server source = servers.logkv().run("KV.PUT z k v");
+        Server target = servers.logkv();
+        Runnable change = () -> target.run("KV.PUT other entry 1", "SELECT 3", "SET key 1");
+
+        Cli.Result result = Servers.migrate(source, servers.intercept(target, "KV.PUT", change));
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err())
+                .contains(
+                        "key 'key' of database 3: it is only in the target",
+                        "key 'entry' of bucket 'other': it is only in the target");
+    }
+
+    @Test
     void migrate_ofASourceThatIsWrittenTo_failsEvenIfBothSidesAreEqual() throws IOException {
         Server source = servers.logkv().run("SET k v");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.cli.Cli;
+import dev.logkv.cli.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,6 +97,29 @@ class RedisMigrateTest {
         assertThat(Servers.migrate(replica, master, "--replace").exitCode()).isEqualTo(2);
         assertThat(Servers.migrate(master, replica, "--replace").exitCode()).isEqualTo(2);
         Servers.assertMigrates(replica, servers.logkv());
+    }
+
+    @Test
+    void migrate_toAClusterThatAnnouncesAnotherServer_leavesThatAlone() throws Exception {
+        Server other = servers.redis(temp).run("SET precious v");
+        Server target =
+                servers.redis(
+                        temp,
+                        "--cluster-enabled",
+                        "yes",
+                        "--cluster-port",
+                        "" + Ports.free(),
+                        "--cluster-announce-ip",
+                        "127.0.0.1",
+                        "--cluster-announce-port",
+                        "" + other.port);
+        target.run("CLUSTER ADDSLOTSRANGE 0 16383");
+
+        Cli.Result result = Servers.migrate(servers.logkv().run("SET k v"), target, "--replace");
+
+        assertThat(other.text("KEYS *")).isEqualTo("[precious]");
+        assertThat(result.exitCode()).isEqualTo(4);
+        assertThat(result.err()).contains("a server outside its cluster");
     }
 
     @Test

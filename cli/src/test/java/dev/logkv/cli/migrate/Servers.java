@@ -6,11 +6,10 @@ import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
+import dev.logkv.cli.Ports;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -55,11 +54,11 @@ final class Servers implements AfterEachCallback {
         List<String> options = List.of("-Xmx256m", "--sun-misc-unsafe-memory-access=allow");
         List<Server> nodes = new ArrayList<>();
         while (nodes.size() < nodeCount) {
-            int port = freePort();
+            int port = Ports.free();
             List<String> command =
                     ChildJvm.command(System.getProperty("java.class.path"), Main.class, options);
             command.addAll(List.of("serve", directory.resolve("node" + port).toString()));
-            command.addAll(List.of("--port=" + port, "--raft-port=" + freePort()));
+            command.addAll(List.of("--port=" + port, "--raft-port=" + Ports.free()));
             command.addAll(
                     nodes.isEmpty()
                             ? List.of("--cluster-init", "--shards=" + shards)
@@ -72,7 +71,7 @@ final class Servers implements AfterEachCallback {
 
     /** Starts the {@code redis-server} on the path, or the program that a property names. */
     Server redis(Path directory, String... options) throws Exception {
-        int port = freePort();
+        int port = Ports.free();
         var command =
                 new ArrayList<>(List.of(System.getProperty("logkv.redis.server", "redis-server")));
         command.addAll(List.of("--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
@@ -83,10 +82,10 @@ final class Servers implements AfterEachCallback {
 
     /** Starts a Redis Cluster of two masters. */
     List<Server> redisCluster(Path directory) throws Exception {
-        String bus = "" + freePort();
+        String bus = "" + Ports.free();
         Server first = redis(directory, "--cluster-enabled", "yes", "--cluster-port", bus);
         Server second =
-                redis(directory, "--cluster-enabled", "yes", "--cluster-port", "" + freePort());
+                redis(directory, "--cluster-enabled", "yes", "--cluster-port", "" + Ports.free());
         first.run("CLUSTER ADDSLOTSRANGE 0 8000");
         second.run(
                 "CLUSTER ADDSLOTSRANGE 8001 16383",
@@ -134,12 +133,6 @@ final class Servers implements AfterEachCallback {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 
