@@ -24,11 +24,13 @@ final class NodeOptions {
      *
      * @param bind null if not given
      * @param isMember whether the directory already belongs to a cluster
+     * @param password the node's own, if it has one
      */
     static void add(
             NodeArguments given,
             @Nullable InetAddress bind,
             boolean isMember,
+            @Nullable String password,
             Streams streams,
             ServerOptions.Builder options)
             throws IOException {
@@ -51,7 +53,7 @@ final class NodeOptions {
                 options.joinAs(
                         Objects.requireNonNullElse(given.joinUser, "default"),
                         given.joinPasswordFile == null
-                                ? ""
+                                ? Objects.requireNonNullElse(password, "")
                                 : PasswordSource.ofFile(given.joinPasswordFile, streams));
             }
         }

@@ -78,7 +78,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             throw CommandFailure.usage("--notify-keyspace-events: " + e.getMessage());
         }
         addScripts(given.scripts, options);
-        NodeOptions.add(given.node, bind, isMember, streams, options);
+        NodeOptions.add(given.node, bind, isMember, password, streams, options);
         String protection =
                 (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
                         + (password != null ? ", password" : aclFile == null ? ", no password" : "")

@@ -7,6 +7,7 @@ import dev.logkv.build.ChildJvm;
 import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
+import dev.logkv.cli.Ports;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.server.LogKVServer;
@@ -116,6 +117,24 @@ class ServeTest {
 
         int port = portOf(logUntilReady().getLast());
         assertThat(exchange(port, "KV.GET '' k1000\r\nINCR n\r\n")).matches("-CORRUPT.*\r\n:1\r\n");
+    }
+
+    @Test
+    void join_asAUserWithoutItsOwnPasswordFile_sendsTheNodesPassword() throws Exception {
+        Path password = Files.writeString(temp.resolve("password"), "secret\n");
+        ServerOptions options = ServerOptions.builder().port(0).password("secret").build();
+        try (LogKV db = LogKV.inMemory();
+                LogKVServer standalone = LogKVServer.start(db, options)) {
+            start(
+                    temp.resolve("node"),
+                    "--port=" + Ports.free(),
+                    "--raft-port=" + Ports.free(),
+                    "--password-file=" + password,
+                    "--join=127.0.0.1:" + standalone.address().getPort(),
+                    "--join-user=default");
+
+            assertThat(log.lines().toList()).last().asString().contains("must be a node");
+        }
     }
 
     private List<String> logUntilReady() throws IOException {
