@@ -37,10 +37,14 @@ final class LoopProbe {
     synchronized void visit() {
         delayNanosMax = delayNanos();
         visitNanos = nanos.getAsLong();
-        slowCommands =
-                new SlowCommands(
-                        slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
-                        slowLog.thresholdMicros());
+        try {
+            slowCommands =
+                    new SlowCommands(
+                            slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
+                            slowLog.thresholdMicros());
+        } catch (OutOfMemoryError _) {
+            // A periodic task that throws never runs again, and the loop would seem blocked.
+        }
     }
 
     /** Returns the longest delay since the last call, including one that has not ended. */

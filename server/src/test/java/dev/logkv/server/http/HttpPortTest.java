@@ -191,10 +191,13 @@ class HttpPortTest {
                                             }
                                             return Instant.EPOCH;
                                         }));
+        server.run("SET k v");
         holding.set(true);
         try {
             stuck.join(); // the expiry sweep reads the clock
             assertThat(get("/metrics")).startsWith("HTTP/1.1 200");
+            assertThat(get("/")).startsWith("HTTP/1.1 200");
+            assertThat(get("/status.json")).contains("\"keys\":1,");
 
             Thread.ofPlatform().start(server.server()::close);
             String page = get("/health");

@@ -11,11 +11,8 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -85,33 +82,6 @@ class StatusPageTest {
                         "GET \"\\x00\\xe2a\\xc3\"",
                         "MSET <b>gr\u00fcn \"a b\" \"\" \"\\xe2\\x80\\xae\\n\\\"\\\\\"",
                         "AUTH (redacted)");
-    }
-
-    @Test
-    void status_whileTheEventLoopIsStuck_isServed() throws IOException {
-        var holding = new AtomicBoolean();
-        var stuck = new CompletableFuture<Boolean>();
-        var released = new CompletableFuture<Boolean>();
-        server.restart(
-                options ->
-                        options.httpPort(0)
-                                .clock(
-                                        () -> {
-                                            if (holding.get()) {
-                                                stuck.complete(true);
-                                                released.join();
-                                            }
-                                            return Instant.EPOCH;
-                                        }));
-        server.run("SET k v");
-        holding.set(true);
-        try {
-            stuck.join(); // the expiry sweep reads the clock
-            assertThat(Http.get(server.server(), "/")).startsWith("HTTP/1.1 200");
-            assertThat(status(server.server()).toString()).contains("\"keys\":1,");
-        } finally {
-            released.complete(true);
-        }
     }
 
     @Test
