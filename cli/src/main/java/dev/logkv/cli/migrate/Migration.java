@@ -71,6 +71,7 @@ final class Migration implements AutoCloseable {
     private void migrate(boolean replace) {
         checkServers();
         var writes = new SourceWrites(source);
+        var losses = new SourceLosses(from);
         long keyCount = from.allKeyCount();
         List<byte[]> buckets = from.buckets();
         List<byte[]> replaced = from.isLogKV() ? to.buckets() : List.of();
@@ -110,6 +111,8 @@ final class Migration implements AutoCloseable {
         report.verifiedEntries =
                 eachBucket(this::allBuckets, bucket -> new BucketCopier(job, bucket).verify());
         reportWrites(progress.retry(writes::since));
+        progress.retry(losses::since)
+                .ifPresent(keys -> report.add(Kind.NOT_COPIED, Subject.SOURCE, keys));
     }
 
     private void checkServers() {
@@ -170,6 +173,10 @@ final class Migration implements AutoCloseable {
                                                 + Report.count(bucketCount, "bucket", "buckets")));
         if (from.optional("COMMAND", "INFO", "SET").isEmpty()) {
             progress.warn("the source refuses COMMAND INFO, so writes to it may go unnoticed");
+        }
+        if (from.values("replication", "master_link_status").contains("down")) {
+            progress.warn(
+                    "the source is a replica that has lost its master, so its data may be old");
         }
         long shift = job.clocks().largestShift();
         report.clockShiftMillis = shift;

@@ -83,7 +83,10 @@ final class Node implements AutoCloseable {
         // The server's text is not shown: the error for an unknown command repeats its arguments.
         if (receive(1, Pager.ELEMENT_BYTES_MAX).getFirst().refusal() != null) {
             throw CommandFailure.unusable(
-                    name + " refuses the user or the password; check " + login.passwordSources());
+                    name
+                            + " refuses the user or the password; check "
+                            + login.passwordSources()
+                            + ", and the USER@ of the URL");
         }
     }
 

@@ -58,6 +58,24 @@ class RedisMigrateTest {
     }
 
     @Test
+    void migrate_sourceEvictsKeysBeforeTheyAreCopied_fails() throws Exception {
+        Server source = servers.redis(temp).run("SET a 1", "SET b 2");
+        Runnable evict =
+                () ->
+                        source.run(
+                                "CONFIG SET maxmemory-policy allkeys-random maxmemory 1",
+                                "CONFIG SET maxmemory 0");
+
+        try (var proxy = new Proxy(source.port, "FT._LIST", evict, false)) {
+            Cli.Result result =
+                    Cli.run("migrate", "redis://127.0.0.1:" + proxy.port(), servers.logkv().url());
+
+            assertThat(result.exitCode()).isOne();
+            assertThat(result.err()).contains("2 keys that it has evicted meanwhile");
+        }
+    }
+
+    @Test
     void migrate_whatTheTargetLacks_isNamed() throws Exception {
         Server source = servers.redis(temp).run("PFADD hll a", "SELECT 2", "SET k v");
         source.call(
