@@ -112,6 +112,20 @@ class ScriptExecutionTest {
     }
 
     @Test
+    void eval_readingManyMissingKeys_retainsNoEvents() {
+        assertThat(eval(("MGET" + " k".repeat(1000) + "\n").repeat(100) + "PING"))
+                .isEqualTo("+PONG");
+    }
+
+    @Test
+    void eval_aborted_isInTheSlowLog() {
+        server.run("CONFIG SET slowlog-log-slower-than 0");
+        eval("ABORT");
+
+        assertThat(server.run("SLOWLOG GET 1")).contains("[EVAL, ABORT, 0]");
+    }
+
+    @Test
     void eval_servesBlockedClientsOnlyAfterItsEnd() {
         RespClient blocked = server.block("BLPOP q 0");
 

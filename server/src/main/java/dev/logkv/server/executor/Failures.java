@@ -3,6 +3,7 @@ package dev.logkv.server.executor;
 import dev.logkv.LogKVException;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.ScriptException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -41,6 +42,20 @@ final class Failures {
                         : "");
     }
 
+    /** Logs a script that has exceeded a limit, because it has probably delayed all clients. */
+    void logAbort(String sha, Client client, ScriptException cause) {
+        if (isDue(cause)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "aborted script "
+                            + sha
+                            + " of client "
+                            + client.transport.remoteAddress()
+                            + ": "
+                            + cause.getMessage());
+        }
+    }
+
     /** Returns what a future has failed with. */
     static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null
@@ -58,15 +73,23 @@ final class Failures {
                     case OutOfMemoryError _ -> "OOM the server's heap is exhausted";
                     default -> "ERR internal error: " + failure;
                 };
-        long now = System.nanoTime();
-        Long last = loggedNanos.get(failure.getClass());
-        if (last == null || now - last >= LOG_INTERVAL_NANOS) {
-            loggedNanos.put(failure.getClass(), now);
+        if (isDue(failure)) {
             LOG.log(
                     System.Logger.Level.ERROR,
                     reply,
                     failure instanceof LogKVException ? null : failure);
         }
         return Text.utf8(reply);
+    }
+
+    /** Returns whether a failure is to be logged now, and if so, records that. */
+    private boolean isDue(Throwable failure) {
+        long now = System.nanoTime();
+        Long last = loggedNanos.get(failure.getClass());
+        boolean isDue = last == null || now - last >= LOG_INTERVAL_NANOS;
+        if (isDue) {
+            loggedNanos.put(failure.getClass(), now);
+        }
+        return isDue;
     }
 }

@@ -187,9 +187,15 @@ final class ScriptInvocation implements Interpreter.Invocation {
         }
     }
 
-    /** Events wait until the script has ended, and a loop can cause any number of them. */
+    /** Events wait until the script has ended, and a loop can cause any number, even by reading. */
     private void retainEvents(int from, Command command, byte[][] request) {
         List<KeyEvent> events = call.keyspace().events();
+        NotificationClasses enabled = executor.pubSub().notifications();
+        events.subList(from, events.size())
+                .removeIf(
+                        event ->
+                                event instanceof KeyEvent.Notification n
+                                        && !enabled.has(n.eventClass()));
         long bytes = command.has(Flag.PUBLISHES) ? RequestParser.heapBytes(request) : 0;
         for (int i = from; i < events.size(); i++) {
             bytes += EVENT_BYTES;

@@ -139,6 +139,7 @@ public final class Scripts {
         try {
             writeReply(call, compiled.script().run(invocation));
         } catch (ScriptException e) {
+            executor.failures().logAbort(sha, client, e);
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {
             client.inScript = false;
