@@ -29,6 +29,11 @@
             <artifactId>logkv</artifactId>
         </dependency>
         <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-lz4</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>

@@ -47,6 +47,12 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "--rounds 3"),
                     HEADLINE,
                     of(
+                            "compressible",
+                            "Size and speed on trades as JSON, with and without LZ4, three rounds.",
+                            "--workloads trades,index,documents --entries 800000 --rounds 3"
+                                    + " --engines logkv-lz4,rocksdb-lz4,rocksdb-lz4-16k,logkv"
+                                    + " --warm-up 2 --seconds 2"),
+                    of(
                             "copies",
                             "Checkpoints, backups and a read-only second process during writes.",
                             "--workloads copies --engines logkv,rocksdb,lmdb --entries 2000000"

@@ -8,6 +8,7 @@ import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Plan;
 import dev.logkv.benchmarks.workload.ShapePlan;
 import dev.logkv.benchmarks.workload.StandalonePlan;
+import dev.logkv.benchmarks.workload.Trades;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,6 +126,15 @@ final class SuiteCommand implements Callable<Integer> {
     private int readKiB = 1024;
 
     @Option(
+            names = "--trades",
+            paramLabel = "FILE",
+            description =
+                    "Real trades for the compressible data: CSV with the columns "
+                            + Trades.HEADER
+                            + ". Default: generated ones.")
+    private @Nullable Path trades;
+
+    @Option(
             names = "--heap",
             paramLabel = "SIZE",
             description = "Maximum heap of each measured JVM.")
@@ -189,10 +199,20 @@ final class SuiteCommand implements Callable<Integer> {
                         spanSeconds,
                         putsPerSecond,
                         positive("--stores", stores),
-                        positive("--read-kib", readKiB)),
+                        positive("--read-kib", readKiB),
+                        tradesFile()),
                 Stream.of(workloads.split(","))
                         .flatMap(name -> Families.expand(name).stream())
                         .toList());
+    }
+
+    /** Reads the file once, so that a bad one is reported before anything runs. */
+    private String tradesFile() {
+        if (trades == null) {
+            return "";
+        }
+        Trades.read(trades);
+        return trades.toAbsolutePath().toString();
     }
 
     private static int positive(String option, int value) {

@@ -33,6 +33,9 @@ public enum Capability {
     /** Has a bulk-load API for sorted entries. */
     BULK_LOAD,
 
+    /** Compacts the whole store on request. */
+    COMPACT,
+
     /** Is LogKV, and offers its whole API: buckets, expiry, maps, long transactions. */
     LOGKV_API
 }

@@ -79,6 +79,13 @@ public interface Engine extends AutoCloseable {
     default void flush() {}
 
     /**
+     * Flushes and compacts the whole store, and waits for that. Needs {@link Capability#COMPACT}.
+     */
+    default void compact() {
+        throw new UnsupportedOperationException("no compaction");
+    }
+
+    /**
      * Takes a checkpoint into an existing, empty directory. Needs {@link Capability#CHECKPOINT}.
      *
      * @return the nanoseconds spent syncing earlier writes, or 0 if the engine does not report that

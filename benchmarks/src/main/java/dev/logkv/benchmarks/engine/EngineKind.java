@@ -54,14 +54,9 @@ public abstract class EngineKind {
         return 0;
     }
 
-    /** Returns whether it runs only the transaction workloads. */
-    public boolean isForTransactions() {
-        return false;
-    }
-
-    /** Returns whether it runs only the application shapes. */
-    public boolean isForShapes() {
-        return false;
+    /** Returns the capabilities that this variant tunes; it runs only families that need them. */
+    public Set<Capability> variantFor() {
+        return Set.of();
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.engine;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ public final class Engines {
     public static List<EngineKind> all() {
         var kinds = new ArrayList<EngineKind>();
         kinds.add(logkv(LogKVEngine.WATCH));
+        kinds.add(new LogKVKind("logkv-lz4", "LogKV LZ4", LogKVEngine.WATCH, Compression.LZ4));
         ServiceLoader.load(EngineKind.class).forEach(kinds::add);
         kinds.add(new LimitKind());
         return List.copyOf(kinds);

@@ -114,6 +114,12 @@ final class LogKVEngine implements Engine {
     }
 
     @Override
+    public void compact() {
+        db.flush();
+        db.compact();
+    }
+
+    @Override
     public long copy(Path target) {
         return db.checkpoint(target).syncDuration().toNanos();
     }

@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.engine;
 
+import dev.logkv.Compression;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
@@ -7,18 +8,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
-/**
- * The benchmark engine for LogKV with default options, except that {@link #open} turns the
- * background sync off.
- */
+/** The benchmark engine for LogKV, with default options except for its {@link #settings}. */
 final class LogKVKind extends EngineKind {
 
     private final Duration watch;
+    private final Compression compression;
 
     LogKVKind(Duration watch) {
-        super("logkv", "LogKV", EnumSet.allOf(Capability.class));
+        this("logkv", "LogKV", watch, Compression.NONE);
+    }
+
+    LogKVKind(String name, String title, Duration watch, Compression compression) {
+        super(name, title, EnumSet.allOf(Capability.class));
         this.watch = watch;
+        this.compression = compression;
+    }
+
+    @Override
+    public Set<Capability> variantFor() {
+        return compression == Compression.NONE ? Set.of() : Set.of(Capability.COMPACT);
     }
 
     @Override
@@ -32,6 +42,9 @@ final class LogKVKind extends EngineKind {
                 new Setting(
                         "syncInterval = 0",
                         "benchmark rule: no syncs unless the workload requires them"),
+                new Setting(
+                        "memoryBudget = its default, or the workload's budget if that is less",
+                        "includes its cache, which is therefore never larger than RocksDB's"),
                 new Setting("durability = SYNC for synced puts", "required by the workload"));
     }
 
@@ -55,6 +68,9 @@ final class LogKVKind extends EngineKind {
         Options options =
                 Options.builder()
                         .syncInterval(Duration.ZERO)
+                        .compression(compression)
+                        .memoryBudget(
+                                Math.min(Options.defaults().memoryBudget(), scale.memoryBytes()))
                         .durability(scale.synced() ? Durability.SYNC : Durability.BUFFERED)
                         .build();
         return new LogKVEngine(LogKV.open(directory, options), directory, watch);

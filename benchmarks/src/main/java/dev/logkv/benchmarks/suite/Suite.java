@@ -1,8 +1,6 @@
 package dev.logkv.benchmarks.suite;
 
-import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.EngineKind;
-import dev.logkv.benchmarks.workload.ApplicationShapes;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
 import dev.logkv.benchmarks.workload.Measured;
@@ -137,8 +135,7 @@ public final class Suite {
         return kind.capabilities().containsAll(family.needs())
                 && family.valueBytes() >= kind.valueBytesMin()
                 && (!kind.isLimit() || family.hasLimit())
-                && (!kind.isForShapes() || family instanceof ApplicationShapes)
-                && (!kind.isForTransactions() || family.needs().contains(Capability.TRANSACTION));
+                && family.needs().containsAll(kind.variantFor());
     }
 
     private void run(ChildProcess child, int round, Family family, EngineKind kind)

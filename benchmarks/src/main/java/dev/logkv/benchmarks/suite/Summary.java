@@ -16,8 +16,6 @@ import java.util.stream.Stream;
  */
 final class Summary {
 
-    private static final String LOGKV = "logkv";
-
     private final List<EngineKind> engines;
     private final Results results;
 
@@ -41,7 +39,8 @@ final class Summary {
                         "engine",
                         "rounds",
                         "operations/s: median (range)",
-                        "LogKV / engine: ratio of medians (range of rounds)"));
+                        engines.getFirst().title()
+                                + " / engine: ratio of medians (range of rounds)"));
         for (String workload : Families.workloads()) {
             for (EngineKind kind : engines) {
                 List<Double> rates = rates(kind.name(), workload);
@@ -71,14 +70,15 @@ final class Summary {
     }
 
     private String ratio(String engine, String workload) {
-        List<Double> own = rates(LOGKV, workload);
+        String first = engines.getFirst().name();
+        List<Double> own = rates(first, workload);
         List<Double> peer = rates(engine, workload);
-        if (engine.equals(LOGKV) || own.isEmpty()) {
+        if (engine.equals(first) || own.isEmpty()) {
             return "";
         }
         // Unequal counts mean that a round failed, so the rounds cannot be paired.
         if (own.size() != peer.size()
-                || results.isOnSmallerStore(LOGKV, workload)
+                || results.isOnSmallerStore(first, workload)
                 || results.isOnSmallerStore(engine, workload)) {
             return "not comparable";
         }

@@ -8,6 +8,12 @@ package dev.logkv.benchmarks.workload;
  * @param putsPerSecond the writer's rate limit, or 0 for none
  * @param stores the number of stores that {@code many-stores} opens
  * @param readKiB the read bandwidth of the throttled disk, in KiB per second
+ * @param trades the CSV file of the compressible data; empty for generated trades
  */
 public record StandalonePlan(
-        int spans, double spanSeconds, long putsPerSecond, int stores, int readKiB) {}
+        int spans,
+        double spanSeconds,
+        long putsPerSecond,
+        int stores,
+        int readKiB,
+        String trades) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record Subject(Engine engine, Keys keys, Values values, Model model) implements AutoCloseable {
 
     /** Entries scanned per clock read, which costs about as much as one entry. */
-    private static final int SCAN_LAP = 64;
+    static final int SCAN_LAP = 64;
 
     static Subject open(Session session, boolean scattered, int valueBytes, int capacity) {
         return new Subject(

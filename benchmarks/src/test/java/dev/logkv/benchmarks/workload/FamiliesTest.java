@@ -114,7 +114,7 @@ class FamiliesTest {
                 64 << 20,
                 64 << 10,
                 new ShapePlan(20, 150, 60),
-                new StandalonePlan(1, 0.01, 1_000, 2, 1),
+                new StandalonePlan(1, 0.01, 1_000, 2, 1, ""),
                 workloads);
     }
 

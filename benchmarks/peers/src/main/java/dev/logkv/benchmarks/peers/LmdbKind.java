@@ -19,7 +19,11 @@ public final class LmdbKind extends EngineKind {
                 "lmdb",
                 "LMDB",
                 EnumSet.complementOf(
-                        EnumSet.of(Capability.BACKUP, Capability.SNAPSHOT, Capability.LOGKV_API)));
+                        EnumSet.of(
+                                Capability.BACKUP,
+                                Capability.SNAPSHOT,
+                                Capability.COMPACT,
+                                Capability.LOGKV_API)));
     }
 
     @Override

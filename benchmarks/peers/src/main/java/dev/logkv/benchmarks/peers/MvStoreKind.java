@@ -22,6 +22,7 @@ public final class MvStoreKind extends EngineKind {
                                 Capability.BULK_LOAD,
                                 Capability.RANGES,
                                 Capability.SNAPSHOT,
+                                Capability.COMPACT,
                                 Capability.LOGKV_API)));
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 /** The benchmark engine for RocksDB with BlobDB, which stores large values in separate files. */
 public final class RocksDbBlobKind extends RocksDbKind {
 
-    static final int VALUE_BYTES_MIN = 1 << 10;
+    private static final int VALUE_BYTES_MIN = 1 << 10;
 
     public RocksDbBlobKind() {
         super("rocksdb-blob", "RocksDB BlobDB", /* transactional= */ false);
@@ -33,6 +33,12 @@ public final class RocksDbBlobKind extends RocksDbKind {
 
     @Override
     public Engine open(Path directory, Scale scale) {
-        return new RocksDbEngine(directory, scale, true);
+        return new RocksDbEngine(
+                directory,
+                scale,
+                (options, _) ->
+                        options.setEnableBlobFiles(true)
+                                .setMinBlobSize(VALUE_BYTES_MIN)
+                                .setEnableBlobGarbageCollection(true));
     }
 }

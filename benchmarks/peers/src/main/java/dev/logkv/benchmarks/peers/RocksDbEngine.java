@@ -31,6 +31,9 @@ import org.rocksdb.WriteOptions;
 /** The adapter for RocksDB, tuned as {@link RocksDbKind#settings} lists. */
 class RocksDbEngine implements Engine {
 
+    /** Keeps the common settings. */
+    static final Tuning COMMON = (_, _) -> {};
+
     private static final long WRITE_BUFFER_BYTES = 64L << 20;
     private static final int WRITE_BUFFERS = 4;
 
@@ -58,18 +61,22 @@ class RocksDbEngine implements Engine {
         D open(Options options, String path) throws RocksDBException;
     }
 
-    /** Opens a plain database, optionally with blob files for large values. */
-    RocksDbEngine(Path directory, Scale scale, boolean blobs) {
-        this(directory, scale, blobs, RocksDB::open);
+    /** The settings in which a variant differs from the common ones. */
+    @FunctionalInterface
+    interface Tuning {
+        void apply(Options options, BlockBasedTableConfig table);
     }
 
-    RocksDbEngine(Path directory, Scale scale, boolean blobs, Opener<?> opener) {
-        this(directory, scale, blobs, opener, Options::new);
+    /** Opens a plain database. */
+    RocksDbEngine(Path directory, Scale scale, Tuning tuning) {
+        this(directory, scale, tuning, RocksDB::open, Options::new);
     }
 
-    /** Opens a database with the common settings applied on top of the {@code base} options. */
+    /**
+     * Opens a database with the {@code base} options, then the common settings, then the tuning.
+     */
     RocksDbEngine(
-            Path directory, Scale scale, boolean blobs, Opener<?> opener, Supplier<Options> base) {
+            Path directory, Scale scale, Tuning tuning, Opener<?> opener, Supplier<Options> base) {
         RocksDB.loadLibrary();
         LRUCache cache = own(new LRUCache(scale.memoryBytes()));
         BloomFilter filter = own(new BloomFilter(10));
@@ -83,18 +90,14 @@ class RocksDbEngine implements Engine {
         Options options =
                 own(base.get())
                         .setCreateIfMissing(true)
-                        .setTableFormatConfig(table)
                         .setCompressionType(CompressionType.NO_COMPRESSION)
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
                         .setMaxWriteBufferNumber(WRITE_BUFFERS)
                         .setLevelCompactionDynamicLevelBytes(true)
                         .setMaxBackgroundJobs(
                                 Math.max(2, Runtime.getRuntime().availableProcessors()));
-        if (blobs) {
-            options.setEnableBlobFiles(true)
-                    .setMinBlobSize(RocksDbBlobKind.VALUE_BYTES_MIN)
-                    .setEnableBlobGarbageCollection(true);
-        }
+        tuning.apply(options, table);
+        options.setTableFormatConfig(table);
         this.writes = own(new WriteOptions()).setSync(scale.synced());
         this.reads = own(new ReadOptions());
         try {
@@ -192,6 +195,15 @@ class RocksDbEngine implements Engine {
     public void flush() {
         try (FlushOptions options = new FlushOptions()) {
             db.flush(options.setWaitForFlush(true));
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void compact() {
+        try {
+            db.compactRange();
         } catch (RocksDBException e) {
             throw new IllegalStateException(e);
         }

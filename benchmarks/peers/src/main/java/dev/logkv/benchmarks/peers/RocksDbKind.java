@@ -48,7 +48,7 @@ public class RocksDbKind extends EngineKind {
                         "its tuning guide; 256 MiB in total, like LogKV's memtables"),
                 new Setting("levelCompactionDynamicLevelBytes", "its tuning guide: less space"),
                 new Setting("maxBackgroundJobs = cores, at least 2", "its tuning guide"),
-                new Setting("no compression", "values do not compress; LogKV has none by default"),
+                new Setting("no compression, unless its name says so", "like LogKV's default"),
                 new Setting(
                         "iterate_lower_bound, iterate_upper_bound in application shapes",
                         "keeps a scan away from tombstones outside its range"),
@@ -72,7 +72,7 @@ public class RocksDbKind extends EngineKind {
 
     @Override
     public Engine open(Path directory, Scale scale) {
-        return new RocksDbEngine(directory, scale, false);
+        return new RocksDbEngine(directory, scale, RocksDbEngine.COMMON);
     }
 
     @Override

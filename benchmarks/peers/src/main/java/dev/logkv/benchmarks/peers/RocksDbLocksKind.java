@@ -1,8 +1,10 @@
 package dev.logkv.benchmarks.peers;
 
+import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.Scale;
 import java.nio.file.Path;
+import java.util.Set;
 
 /** The benchmark engine for RocksDB with pessimistic transactions and their default options. */
 public final class RocksDbLocksKind extends RocksDbKind {
@@ -12,8 +14,8 @@ public final class RocksDbLocksKind extends RocksDbKind {
     }
 
     @Override
-    public boolean isForTransactions() {
-        return true;
+    public Set<Capability> variantFor() {
+        return Set.of(Capability.TRANSACTION);
     }
 
     @Override

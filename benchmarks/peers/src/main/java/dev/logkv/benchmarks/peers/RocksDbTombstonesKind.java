@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.peers;
 
+import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.Scale;
 import dev.logkv.benchmarks.engine.Setting;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
@@ -45,8 +47,8 @@ public final class RocksDbTombstonesKind extends RocksDbKind {
     }
 
     @Override
-    public boolean isForShapes() {
-        return true;
+    public Set<Capability> variantFor() {
+        return Set.of(Capability.RANGES);
     }
 
     @Override
@@ -60,7 +62,11 @@ public final class RocksDbTombstonesKind extends RocksDbKind {
     public Engine open(Path directory, Scale scale) {
         Engine engine =
                 new RocksDbEngine(
-                        directory, scale, false, RocksDB::open, RocksDbTombstonesKind::options);
+                        directory,
+                        scale,
+                        RocksDbEngine.COMMON,
+                        RocksDB::open,
+                        RocksDbTombstonesKind::options);
         checkOptionsFile(directory);
         return engine;
     }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.OptimisticTransactionDB;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.Transaction;
@@ -24,7 +25,7 @@ final class RocksDbTransactions extends RocksDbEngine {
     private final Function<WriteOptions, Transaction> beginner;
 
     private RocksDbTransactions(Path directory, Scale scale, Opener<?> opener) {
-        super(directory, scale, false, opener);
+        super(directory, scale, COMMON, opener, Options::new);
         this.beginner =
                 db() instanceof OptimisticTransactionDB optimistic
                         ? optimistic::beginTransaction
