@@ -131,6 +131,18 @@ public interface LogKV extends Bucket, AutoCloseable {
     }
 
     /**
+     * Returns the compression with which the store in a directory wrote its newest table, or {@link
+     * Compression#NONE} if there is no table or no store. Options are not persisted, so a program
+     * that opens the stores of others passes this to {@link Options.Builder#compression} to keep
+     * their choice. The store may be open.
+     *
+     * @throws LogKVException.Io if the directory or a table cannot be read
+     */
+    static Compression compressionOf(Path directory) {
+        return StoreOpener.compressionOf(directory);
+    }
+
+    /**
      * Checks every file of a closed store for corruption. See {@link #verify(Path,
      * ProgressListener)}.
      */

@@ -188,6 +188,20 @@ public record Stats(
             return levels.stream().mapToLong(LevelStats::bytes).sum();
         }
 
+        /** Returns the size of the entries in all tables before compression, in bytes. */
+        public long uncompressedBytes() {
+            return levels.stream().mapToLong(LevelStats::uncompressedBytes).sum();
+        }
+
+        /**
+         * Returns the compression ratio: {@link #uncompressedBytes} divided by {@link #bytes}, or 0
+         * if there is no table. Without compression it is below 1, because a table also stores its
+         * index. The log and the value log do not count.
+         */
+        public double compressionRatio() {
+            return levels.isEmpty() ? 0 : (double) uncompressedBytes() / bytes();
+        }
+
         /** Returns the size of all value segments, in bytes, including dead values. */
         public long valueBytes() {
             return valueSegments.stream().mapToLong(ValueSegmentStats::bytes).sum();
@@ -218,6 +232,8 @@ public record Stats(
      *     the level below
      * @param entries the number of operations that are still in use
      * @param tombstones the number of tombstones in the tables
+     * @param uncompressedBytes the size of the tables' entries before compression, in bytes; like
+     *     {@code bytes}, it includes those that are no longer in use
      */
     public record LevelStats(
             int level,
@@ -227,7 +243,22 @@ public record Stats(
             long bytes,
             long liveBytes,
             long entries,
-            long tombstones) {}
+            long tombstones,
+            long uncompressedBytes) {
+
+        /** Creates metrics with a compression ratio of 1. */
+        public LevelStats(
+                int level,
+                boolean bottom,
+                int runs,
+                int tables,
+                long bytes,
+                long liveBytes,
+                long entries,
+                long tombstones) {
+            this(level, bottom, runs, tables, bytes, liveBytes, entries, tombstones, bytes);
+        }
+    }
 
     /**
      * The metrics of one value segment: a file of the value log. It is retained until no table

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
@@ -225,8 +226,8 @@ final class ClusterNode implements Cluster, NodeContext {
     }
 
     @Override
-    public Options.Builder storeOptions() {
-        return settings.storeOptions().get().resources(resources);
+    public Options.Builder storeOptions(Path store) {
+        return settings.storeOptions().apply(store).resources(resources);
     }
 
     @Override

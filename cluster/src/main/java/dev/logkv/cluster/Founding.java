@@ -45,7 +45,7 @@ final class Founding {
             ReplicaStore.found(
                     directory.store(index),
                     shard,
-                    node.storeOptions().get(),
+                    node.storeOptions().apply(directory.store(index)),
                     node.preparer(),
                     placement);
             directory.raft(shard).create(configuration);

@@ -175,7 +175,7 @@ final class LocalShard {
             return;
         }
         try {
-            ReplicaStore store = ReplicaStore.open(storePath, shard, node.storeOptions());
+            ReplicaStore store = ReplicaStore.open(storePath, shard, node.storeOptions(storePath));
             try {
                 raft.alignWith(store);
                 ShardReplica replica = ShardReplica.start(node, store, raft);
@@ -310,7 +310,8 @@ final class LocalShard {
     }
 
     private void createRaftFiles() throws IOException {
-        try (ReplicaStore store = ReplicaStore.open(storePath, shard, node.storeOptions())) {
+        try (ReplicaStore store =
+                ReplicaStore.open(storePath, shard, node.storeOptions(storePath))) {
             raft.create(Objects.requireNonNull(store.configuration()));
         } catch (UnusableException e) {
             throw new RetryException("the snapshot is unusable: " + e.getMessage());

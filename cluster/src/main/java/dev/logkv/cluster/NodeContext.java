@@ -2,6 +2,7 @@ package dev.logkv.cluster;
 
 import dev.logkv.Options;
 import dev.logkv.server.spi.Cluster;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** What the parts of a running node share. Thread-safe. */
@@ -24,8 +25,8 @@ interface NodeContext {
 
     Cluster.Observer observer();
 
-    /** Returns options for a store, within the memory budget of the node. */
-    Options.Builder storeOptions();
+    /** Returns options for the store in a directory, within the memory budget of the node. */
+    Options.Builder storeOptions(Path store);
 
     /** Returns the memory budget of all replicas together. */
     long memoryBytes();

@@ -188,8 +188,8 @@ final class Recovery {
     private ReplicaStore open(ShardId shard) throws IOException, UnusableException {
         RaftDirectory raft = directory.raft(shard);
         long indexMin = raft.exists() ? raft.indexMin() : -1;
-        ReplicaStore store =
-                ReplicaStore.open(directory.store(shard.index()), shard, node.storeOptions().get());
+        Path path = directory.store(shard.index());
+        ReplicaStore store = ReplicaStore.open(path, shard, node.storeOptions().apply(path));
         if (store.applied().index() < indexMin) {
             store.close();
             throw new UnusableException("the store is older than the start of the Raft log");

@@ -2,6 +2,7 @@ package dev.logkv.cluster;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.Options;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -140,7 +141,8 @@ final class StoreAdoption {
                             .formatted(directory, SHARDS));
         }
         if (!isMarked()) {
-            try (LogKV store = LogKV.open(directory)) {
+            Options options = Options.builder().compression(LogKV.compressionOf(directory)).build();
+            try (LogKV store = LogKV.open(directory, options)) {
                 FoundingStores.checkPosition(store, directory, 0, 1);
                 preparer.accept(store);
             }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
@@ -33,12 +35,15 @@ class ReplicationTest {
 
     @BeforeAll
     static void foundFromAnExistingStore() {
-        try (LogKV store = LogKV.open(root.resolve("0"))) {
+        // The nodes do not compress, but must read the tables of this store and of its snapshots.
+        Options compressed = Options.builder().compression(Compression.LZ4).build();
+        try (LogKV store = LogKV.open(root.resolve("0"), compressed)) {
             IntStream.range(0, IMPORTED_KEYS)
                     .forEach(
                             i ->
                                     store.bucket(TestNode.BUCKET)
                                             .put(bytes("old" + i), bytes("v" + i)));
+            store.flush();
         }
         cluster = new TestCluster(root, 0).grow(2);
     }

@@ -107,7 +107,7 @@ final class TestNode implements Cluster.Observer, AutoCloseable {
                 InetAddress.getLoopbackAddress(),
                 address,
                 credentials,
-                () -> Options.builder().segmentBytes(1 << 20),
+                _ -> Options.builder().segmentBytes(1 << 20),
                 32 << 20,
                 () -> Instant.ofEpochMilli(millis()),
                 _ -> {});

@@ -173,7 +173,7 @@ public final class LogKVServer implements AutoCloseable {
         if (node != null) {
             return start(node.open(shardPreparer()), node.options());
         }
-        LogKV store = LogKV.open(directory, options.storeOptions().build());
+        LogKV store = LogKV.open(directory, options.storeOptions(directory).build());
         try {
             return standalone(store, true, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {

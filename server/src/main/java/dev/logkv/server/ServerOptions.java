@@ -1,6 +1,8 @@
 package dev.logkv.server;
 
+import dev.logkv.Compression;
 import dev.logkv.Durability;
+import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.server.acl.AclFile;
 import dev.logkv.server.acl.UserSource;
@@ -45,6 +47,7 @@ public final class ServerOptions {
     private final Set<String> httpHosts;
     private final @Nullable Tls tls;
     private final boolean sync;
+    private final @Nullable Compression compression;
     private final @Nullable String password;
     private final @Nullable Path aclFile;
     private final @Nullable Login joinLogin;
@@ -64,6 +67,7 @@ public final class ServerOptions {
         httpHosts = Set.copyOf(builder.httpHosts);
         tls = builder.tls;
         sync = builder.sync;
+        compression = builder.compression;
         password = builder.password;
         aclFile = builder.aclFile;
         joinLogin = builder.joinLogin;
@@ -94,6 +98,7 @@ public final class ServerOptions {
         httpHosts = other.httpHosts;
         tls = other.tls;
         sync = other.sync;
+        compression = other.compression;
         password = other.password;
         aclFile = other.aclFile;
         joinLogin = other.joinLogin;
@@ -136,12 +141,20 @@ public final class ServerOptions {
 
     /**
      * Returns new options for a store that suit this server: memtables take at most half as much
-     * memory as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds.
+     * memory as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds. They have
+     * the {@linkplain Builder#compression compression}, if one was set.
      */
     public Options.Builder storeOptions() {
         return Options.builder()
                 .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
+                .compression(Objects.requireNonNullElse(compression, Compression.NONE))
                 .stallTimeout(STALL_TIMEOUT);
+    }
+
+    /** Returns {@link #storeOptions()} with the store's own compression, unless one was set. */
+    Options.Builder storeOptions(Path store) {
+        return storeOptions()
+                .compression(compression != null ? compression : LogKV.compressionOf(store));
     }
 
     InetSocketAddress address() {
@@ -219,6 +232,7 @@ public final class ServerOptions {
         private final Set<String> httpHosts = new HashSet<>();
         private @Nullable Tls tls;
         private boolean sync;
+        private @Nullable Compression compression;
         private @Nullable String password;
         private @Nullable Path aclFile;
         private @Nullable Login joinLogin;
@@ -370,6 +384,16 @@ public final class ServerOptions {
                                 + "'; must be letters of Ag$lshzxeKEtmdn");
             }
             notifications = parsed;
+            return this;
+        }
+
+        /**
+         * Sets the compression of new tables in the stores that the server opens. By default, each
+         * store keeps {@linkplain LogKV#compressionOf its own}. {@link Compression#LZ4} needs
+         * {@code logkv-lz4} on the class path. The nodes of a cluster may differ.
+         */
+        public Builder compression(Compression compression) {
+            this.compression = Objects.requireNonNull(compression);
             return this;
         }
 

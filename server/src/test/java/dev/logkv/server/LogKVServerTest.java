@@ -3,6 +3,7 @@ package dev.logkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.RespClient;
@@ -40,6 +41,17 @@ class LogKVServerTest {
                 .isInstanceOf(ReplyException.class)
                 .hasMessageStartingWith("WRONGTYPE");
         test.expect("GET n", "-5");
+    }
+
+    @Test
+    void start_withLz4ButWithoutItsArtifact_namesIt(@TempDir Path temp) {
+        ServerOptions options =
+                ServerOptions.builder().port(0).compression(Compression.LZ4).build();
+
+        assertThatThrownBy(() -> LogKVServer.start(temp, options))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("add dev.logkv:logkv-lz4");
+        LogKVServer.start(temp, ANY_PORT).close();
     }
 
     @Test

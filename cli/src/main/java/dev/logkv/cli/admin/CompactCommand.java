@@ -9,6 +9,7 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.WatchedWork;
+import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import java.util.List;
@@ -26,6 +27,8 @@ import picocli.CommandLine.ParentCommand;
                     + " rewrites much of the store. The store compacts automatically, so run"
                     + " this only when it is mostly idle. You can interrupt it at any time"
                     + " without losing completed work.",
+            "Tables with another compression than the chosen one are rewritten too, so"
+                    + " --compression converts the whole store.",
             "Files that are not rewritten are verified. If a corrupt file remains, everything else"
                     + " is compacted, the key ranges to delete are printed, and the exit code is 3.",
             "In the shell, Ctrl-C only stops waiting; the compaction continues in the"
@@ -36,12 +39,13 @@ public final class CompactCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
     @Mixin private StoreArguments store;
+    @Mixin private CompressionArgument compression;
     @Mixin private QuietArgument quiet;
 
     @Override
     public Integer call() {
         List<Stats.CorruptFile> corrupt;
-        try (Stores.Session session = store.openExisting()) {
+        try (Stores.Session session = store.openExisting(compression.applyTo(context.stores()))) {
             LogKV db = session.db();
             Stats before = db.stats();
             long started = System.nanoTime();

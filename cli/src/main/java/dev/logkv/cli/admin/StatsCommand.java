@@ -1,5 +1,7 @@
 package dev.logkv.cli.admin;
 
+import dev.logkv.Compression;
+import dev.logkv.LogKV;
 import dev.logkv.Stats;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
@@ -21,6 +23,8 @@ import picocli.CommandLine.ParentCommand;
             "Shows the contents of the store, its disk usage and the state of"
                     + " background work. The LSM tree is drawn in lookup order: first the log,"
                     + " then each level of tables. All bars have the same scale.",
+            "The compression ratio is the size of the tables' entries before compression, divided"
+                    + " by the size of the table files. Without compression, it is below 1.",
             "Background activity and write counters are known only to the process"
                     + " that has the store open; run 'stats' in the shell to see them."
         },
@@ -38,11 +42,18 @@ public final class StatsCommand implements Callable<Integer> {
         Output out = context.streams().out();
         try (Stores.Session session = store.openToRead()) {
             Stats stats = session.db().stats();
+            Compression compression = LogKV.compressionOf(store.directory());
             if (json) {
-                out.line(StatsJson.of(stats, session.db().bucketNames(), session.db().feeds()));
+                out.line(
+                        StatsJson.of(
+                                stats,
+                                compression,
+                                session.db().bucketNames(),
+                                session.db().feeds()));
             } else {
                 StatsText.lines(
                                 stats,
+                                compression,
                                 session.db().bucketNames(),
                                 session.isReadOnly(),
                                 Style.of(context.streams()))

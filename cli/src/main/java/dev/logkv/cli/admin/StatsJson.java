@@ -1,7 +1,9 @@
 package dev.logkv.cli.admin;
 
+import dev.logkv.Compression;
 import dev.logkv.FeedInfo;
 import dev.logkv.Stats;
+import dev.logkv.cli.option.CompressionArgument;
 import java.io.StringWriter;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,7 +18,8 @@ final class StatsJson {
     private StatsJson() {}
 
     /** Returns one JSON object whose members are named after the components of {@link Stats}. */
-    static String of(Stats stats, List<String> buckets, List<FeedInfo> feeds) {
+    static String of(
+            Stats stats, Compression compression, List<String> buckets, List<FeedInfo> feeds) {
         var text = new StringWriter();
         try (JsonGenerator json =
                 new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
@@ -43,6 +46,7 @@ final class StatsJson {
             json.writeArrayPropertyStart("segments");
             stats.segments().forEach(segment -> write(json, segment));
             json.writeEndArray();
+            json.writeStringProperty("compression", CompressionArgument.name(compression));
             write(json, stats.tree());
             json.writeArrayPropertyStart("tasks");
             stats.tasks().forEach(task -> write(json, task));
@@ -121,6 +125,7 @@ final class StatsJson {
         json.writeArrayPropertyStart("valueSegments");
         tree.valueSegments().forEach(segment -> write(json, segment));
         json.writeEndArray();
+        json.writeNumberProperty("compressionRatio", tree.compressionRatio());
         json.writeNumberProperty("releasableBytes", tree.releasableBytes());
         json.writeNumberProperty("flushes", tree.flushes());
         json.writeNumberProperty("flushedBytes", tree.flushedBytes());
@@ -144,6 +149,7 @@ final class StatsJson {
         json.writeNumberProperty("liveBytes", level.liveBytes());
         json.writeNumberProperty("entries", level.entries());
         json.writeNumberProperty("tombstones", level.tombstones());
+        json.writeNumberProperty("uncompressedBytes", level.uncompressedBytes());
         json.writeEndObject();
     }
 

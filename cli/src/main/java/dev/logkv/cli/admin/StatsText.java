@@ -1,5 +1,6 @@
 package dev.logkv.cli.admin;
 
+import dev.logkv.Compression;
 import dev.logkv.Stats;
 import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.TreeStats;
@@ -7,6 +8,7 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
+import dev.logkv.cli.option.CompressionArgument;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +28,14 @@ final class StatsText {
      *
      * @param isReadOnly whether to omit background activity, which only the writer knows
      */
-    static List<String> lines(Stats stats, List<String> buckets, boolean isReadOnly, Style style) {
+    static List<String> lines(
+            Stats stats,
+            Compression compression,
+            List<String> buckets,
+            boolean isReadOnly,
+            Style style) {
         var lines = new ArrayList<String>();
-        add(lines, style, "Store", overview(stats, buckets).render(style));
+        add(lines, style, "Store", overview(stats, compression, buckets).render(style));
         lines.add("");
         add(lines, style, "Tree, newest data first", new TreeDrawing(stats).lines(style));
         if (!isReadOnly) {
@@ -62,7 +69,7 @@ final class StatsText {
                 .collect(Collectors.joining(", "));
     }
 
-    private static Table overview(Stats stats, List<String> buckets) {
+    private static Table overview(Stats stats, Compression compression, List<String> buckets) {
         TreeStats tree = stats.tree();
         long inTables = tree.levels().stream().mapToLong(LevelStats::entries).sum();
         long logBytes =
@@ -85,6 +92,9 @@ final class StatsText {
                                                 Humanize.bytes(logBytes),
                                                 Humanize.bytes(tree.bytes()),
                                                 values(tree)));
+        if (!tree.levels().isEmpty()) {
+            table.row("compression", compression(compression, tree));
+        }
         if (tree.releasableBytes() > 0) {
             table.row(
                     "pinned by cursors",
@@ -95,6 +105,15 @@ final class StatsText {
         open(table, "snapshots", stats.snapshots(), stats.oldestSnapshotAgeMillis());
         open(table, "cursors", stats.cursors(), stats.oldestCursorAgeMillis());
         return table;
+    }
+
+    private static String compression(Compression compression, TreeStats tree) {
+        return String.format(
+                Locale.ROOT,
+                "%s, ratio %.2f: the tables hold %s of entries",
+                CompressionArgument.name(compression),
+                tree.compressionRatio(),
+                Humanize.bytes(tree.uncompressedBytes()));
     }
 
     private static String free(long bytes) {

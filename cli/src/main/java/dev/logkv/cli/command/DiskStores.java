@@ -25,6 +25,9 @@ public final class DiskStores implements Stores {
     private final Options.Builder options;
     private final Consumer<String> news;
 
+    /** Null if each store keeps its compression. */
+    private final @Nullable Compression chosen;
+
     /**
      * Creates a source of stores.
      *
@@ -36,28 +39,28 @@ public final class DiskStores implements Stores {
 
     /** Creates a source of stores that passes its messages to a consumer, unescaped. */
     public DiskStores(Options.Builder options, Consumer<String> news) {
+        this(options, news, null);
+    }
+
+    private DiskStores(
+            Options.Builder options, Consumer<String> news, @Nullable Compression chosen) {
         this.options = options.eventListener(this::tell);
         this.news = news;
+        this.chosen = chosen;
+    }
+
+    @Override
+    public Stores withCompression(Compression compression) {
+        return new DiskStores(options, news, compression);
     }
 
     @Override
     public Session open(Path directory) {
         checkIsNoFile(directory);
         NodeLayout.checkWritable(directory);
-        return new Opened(
-                LogKV.open(directory, options.compression(compression(directory)).build()));
-    }
-
-    /** Detects the compression of the existing tables, so that new tables use the same. */
-    private static Compression compression(Path directory) {
-        if (!holdsStore(directory)) {
-            return Compression.NONE;
-        }
-        try {
-            return EngineTools.compressionOf(directory);
-        } catch (IOException e) {
-            return Compression.NONE; // opening the store will fail too, and report the cause
-        }
+        Compression compression = chosen != null ? chosen : LogKV.compressionOf(directory);
+        LogKV db = LogKV.open(directory, options.compression(compression).build());
+        return chosen != null ? new FlushedOnClose(db) : new Opened(db);
     }
 
     private static void checkIsNoFile(Path directory) {
@@ -174,6 +177,19 @@ public final class DiskStores implements Stores {
         @Override
         public void close() {
             db.close();
+        }
+    }
+
+    /** Only tables record a compression, so later commands would not find it without a flush. */
+    private record FlushedOnClose(LogKV db) implements Session {
+
+        @Override
+        public void close() {
+            try (db) {
+                if (db.stats().readOnlyReason().isEmpty()) {
+                    db.flush();
+                }
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.logkv.cli.command;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import java.nio.file.Path;
 
@@ -23,6 +24,17 @@ public interface Stores {
      */
     default Session openToRead(Path directory) {
         return openExisting(directory);
+    }
+
+    /**
+     * Returns a source whose stores write new tables with the given compression, instead of the one
+     * that they already use.
+     *
+     * @throws CommandFailure if the store is already open
+     */
+    default Stores withCompression(Compression compression) {
+        throw CommandFailure.usage(
+                "--compression cannot change an open store; run the command outside the shell");
     }
 
     /** Access to a store for the duration of one command. */

@@ -38,7 +38,12 @@ public final class StoreArguments extends StoreDirectory {
 
     /** Opens the store, and fails if it does not exist. */
     public Stores.Session openExisting() {
-        return whenClosed(() -> stores().openExisting(directory()));
+        return openExisting(stores());
+    }
+
+    /** Opens the store from a source other than the command's, and fails if it does not exist. */
+    public Stores.Session openExisting(Stores source) {
+        return whenClosed(() -> source.openExisting(directory()));
     }
 
     /** Opens something that locks the store, waiting for the lock as long as the option says. */

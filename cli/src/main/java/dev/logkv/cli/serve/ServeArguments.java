@@ -1,5 +1,6 @@
 package dev.logkv.cli.serve;
 
+import dev.logkv.cli.option.CompressionArgument;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ final class ServeArguments {
                             + " survives a process crash immediately, but a power loss only after"
                             + " about a second. A cluster always fsyncs.")
     boolean sync;
+
+    @Mixin CompressionArgument compression = new CompressionArgument();
 
     @Option(
             names = "--password-file",

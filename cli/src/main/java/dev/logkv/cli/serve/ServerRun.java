@@ -77,7 +77,7 @@ final class ServerRun {
             }
         }
         var stores = new DiskStores(settings.options().storeOptions(), ServerLog::info);
-        try (Stores.Session session = store.open(stores);
+        try (Stores.Session session = store.open(given.compression.applyTo(stores));
                 LogKVServer server = start(session.db(), settings.options())) {
             stop.onSignal(() -> close(server));
             reportStart("", given.sync ? "before the reply" : "within a second");

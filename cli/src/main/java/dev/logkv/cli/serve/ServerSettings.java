@@ -52,6 +52,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         int clientsMax = clientsMax(given.clientsMax, descriptorsMax(), warnings);
         ServerOptions.Builder options =
                 ServerOptions.builder().sync(given.sync).clientsMax(clientsMax);
+        given.compression.given().ifPresent(options::compression);
         if (bind != null) {
             options.bind(bind);
         }

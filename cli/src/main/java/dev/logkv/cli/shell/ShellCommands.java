@@ -6,6 +6,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.CommandTree;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.PathConverter;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.StoreDirectory;
@@ -104,7 +105,7 @@ final class ShellCommands {
         return parameter.paramLabel().equals(StoreDirectory.DIRECTORY);
     }
 
-    /** Hides the directory and --wait in usage and examples; both are still parsed. */
+    /** Hides the directory and the options for opening it in the help; all are still parsed. */
     private static void hideBeginning(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         for (PositionalParamSpec parameter : List.copyOf(spec.positionalParameters())) {
@@ -113,10 +114,12 @@ final class ShellCommands {
                 spec.add(PositionalParamSpec.builder(parameter).hidden(true).build());
             }
         }
-        OptionSpec wait = spec.findOption(StoreArguments.WAIT);
-        if (wait != null) {
-            spec.remove(wait);
-            spec.add(OptionSpec.builder(wait).hidden(true).build());
+        for (String name : List.of(StoreArguments.WAIT, CompressionArgument.COMPRESSION)) {
+            OptionSpec option = spec.findOption(name);
+            if (option != null) {
+                spec.remove(option);
+                spec.add(OptionSpec.builder(option).hidden(true).build());
+            }
         }
         // The root command has no name here, which would leave a stray space.
         command.getHelpSectionMap()

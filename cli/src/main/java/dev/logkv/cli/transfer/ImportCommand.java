@@ -10,6 +10,7 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
@@ -121,6 +122,7 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean acknowledge;
 
     @Mixin private BucketArguments bucket;
+    @Mixin private CompressionArgument compression;
     @Mixin private SyncArgument sync;
     @Mixin private QuietArgument quiet;
 
@@ -147,7 +149,7 @@ public final class ImportCommand implements Callable<Integer> {
             }
         }
         try (ImportedFile first = open(inputs.getFirst());
-                Stores.Session session = store.open()) {
+                Stores.Session session = store.open(compression.applyTo(context.stores()))) {
             return run(first, inputs.subList(1, inputs.size()), session.db(), total);
         }
     }

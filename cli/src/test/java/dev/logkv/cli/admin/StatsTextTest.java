@@ -2,6 +2,7 @@ package dev.logkv.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Compression;
 import dev.logkv.Stats;
 import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.TreeStats;
@@ -27,7 +28,7 @@ class StatsTextTest {
                 .contains("compaction debt      none: flushes and compactions keep up")
                 .contains("throttling           none")
                 .contains("write stalls         none")
-                .doesNotContain("pinned by cursors");
+                .doesNotContain("pinned by cursors", "compression");
     }
 
     @Test
@@ -35,7 +36,7 @@ class StatsTextTest {
         var levels =
                 List.of(
                         new LevelStats(0, false, 2, 2, 3 * MIB, 3 * MIB, 300, 3),
-                        new LevelStats(7, true, 1, 4, 9 * MIB, 9 * MIB, 900, 0));
+                        new LevelStats(7, true, 1, 4, 9 * MIB, 9 * MIB, 900, 0, 36 * MIB));
         String text =
                 text(
                         new TreeStats(
@@ -59,6 +60,7 @@ class StatsTextTest {
                 .contains(
                         "on disk            84.0 MiB: log 64.0 MiB, tables 12.0 MiB, values 6.0"
                                 + " MiB")
+                .contains("compression        lz4, ratio 3.25: the tables hold 39.0 MiB of entries")
                 .contains("pinned by cursors  2.0 MiB of obsolete files")
                 .contains("appended to the log  10.0 MiB")
                 .contains("flushed to tables    8.0 MiB, 1 memtable\n")
@@ -88,6 +90,8 @@ class StatsTextTest {
 
     private static String text(TreeStats tree) {
         Stats stats = SampleStats.of(List.of(SampleStats.segment(1, 200, 2)), tree);
-        return String.join("\n", StatsText.lines(stats, List.of("trades"), false, Style.PLAIN));
+        return String.join(
+                "\n",
+                StatsText.lines(stats, Compression.LZ4, List.of("trades"), false, Style.PLAIN));
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.cli.BitFlips;
@@ -50,7 +51,17 @@ class ServeTest {
         Cli.run("put", store, "k", "v");
         Cli.run("put", store, "t1", "4411.99", "-b", "trades\n");
         Path password = Files.writeString(temp.resolve("password"), "secret\n");
-        start(store, "--port", 0, "--http-port", 0, "--sync", "--password-file", password);
+        start(
+                store,
+                "--port",
+                0,
+                "--http-port",
+                0,
+                "--sync",
+                "--password-file",
+                password,
+                "--compression",
+                "lz4");
 
         List<String> lines = logUntilReady();
         assertThat(lines)
@@ -59,8 +70,13 @@ class ServeTest {
                 .anyMatch(line -> line.endsWith(": '' (the default bucket), trades\\n"))
                 .anyMatch(line -> line.matches(".*page at http://127.0.0.1:[1-9]\\d*/, .*"));
         int port = portOf(lines.getLast());
-        assertThat(exchange(port, "GET btc\r\nAUTH secret\r\nSET btc 1\r\n"))
-                .matches("-NOAUTH.*\r\n\\+OK\r\n\\+OK\r\n");
+        assertThat(
+                        exchange(
+                                port,
+                                "GET btc\r\nAUTH secret\r\nSET btc 1\r\nSET text "
+                                        + "ab".repeat(200)
+                                        + "\r\n"))
+                .matches("-NOAUTH.*\r\n\\+OK\r\n\\+OK\r\n\\+OK\r\n");
 
         assertThat(Cli.run("get", store, "k").out()).startsWith("v");
         assertThat(Cli.run("scan", store, "-b", "trades\n").out()).contains("4411.99");
@@ -71,6 +87,7 @@ class ServeTest {
         process.toHandle().destroy();
         assertThat(log.lines().toList()).last().asString().endsWith("stopped; the store is closed");
         assertThat(process.waitFor()).isZero();
+        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.LZ4);
 
         Path restored = temp.resolve("restored");
         assertThat(Cli.run("restore", temp.resolve("backups"), restored).exitCode()).isZero();

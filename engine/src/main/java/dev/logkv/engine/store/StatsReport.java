@@ -141,6 +141,7 @@ final class StatsReport {
         long liveBytes = 0;
         long entries = 0;
         long tombstones = 0;
+        long uncompressedBytes = 0;
         for (Run run : runs) {
             liveBytes += run.liveBytes();
             entries += run.entries();
@@ -148,10 +149,19 @@ final class StatsReport {
                 tables++;
                 bytes += table.properties().fileBytes();
                 tombstones += table.properties().tombstones();
+                uncompressedBytes += table.properties().dataBytes();
             }
         }
         return new LevelStats(
-                level, bottom, runs.size(), tables, bytes, liveBytes, entries, tombstones);
+                level,
+                bottom,
+                runs.size(),
+                tables,
+                bytes,
+                liveBytes,
+                entries,
+                tombstones,
+                uncompressedBytes);
     }
 
     private static long freeBytes(StoreParts parts) {

@@ -1,5 +1,6 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
@@ -20,6 +21,7 @@ import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.recovery.LogRecovery;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.table.StoredCompression;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.tree.TableSet;
@@ -72,6 +74,21 @@ public final class StoreOpener {
                 Environment.real(new DiskFileSystem(), name, options.resources()),
                 directory,
                 options);
+    }
+
+    /** See {@link LogKV#compressionOf}. */
+    public static Compression compressionOf(Path path) {
+        DiskFileSystem fileSystem = new DiskFileSystem();
+        try {
+            if (!fileSystem.isDirectory(path)) {
+                return Compression.NONE;
+            }
+            try (Directory directory = fileSystem.openDirectoryForReading(path)) {
+                return StoredCompression.of(directory);
+            }
+        } catch (IOException e) {
+            throw new LogKVException.Io("cannot open the store in " + path + ": " + e, e);
+        }
     }
 
     /** Opens an empty store that exists until it is closed. */

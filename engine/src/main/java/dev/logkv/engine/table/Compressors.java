@@ -2,9 +2,6 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
-import java.io.IOException;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
@@ -36,27 +33,6 @@ public final class Compressors {
             case NONE -> null;
             case LZ4 -> find(compression.id(), "the options ask for LZ4 compression");
         };
-    }
-
-    /**
-     * Returns the compression that the tables in a directory use. The largest table decides,
-     * because a small one may have no compressible block.
-     */
-    public static Compression usedIn(Directory directory) throws IOException {
-        long largest = 0;
-        byte id = 0;
-        for (String name : directory.list()) {
-            if (TableFiles.number(name).isPresent()) {
-                try (StoreFile file = directory.open(name)) {
-                    byte found = file.size() > largest ? TableFooter.compressionOf(file) : -1;
-                    if (found >= 0) {
-                        largest = file.size();
-                        id = found;
-                    }
-                }
-            }
-        }
-        return id == Compression.LZ4.id() ? Compression.LZ4 : Compression.NONE;
     }
 
     /**

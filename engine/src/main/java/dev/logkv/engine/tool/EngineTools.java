@@ -1,7 +1,5 @@
 package dev.logkv.engine.tool;
 
-import dev.logkv.Compression;
-import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.StoreFile;
@@ -50,13 +48,6 @@ public final class EngineTools {
                 kind.get().dump(opened, out);
             }
             return kind.isPresent();
-        }
-    }
-
-    /** Returns the compression that the tables of a store use. */
-    public static Compression compressionOf(Path store) throws IOException {
-        try (Directory files = new DiskFileSystem().openDirectory(store)) {
-            return Compressors.usedIn(files);
         }
     }
 

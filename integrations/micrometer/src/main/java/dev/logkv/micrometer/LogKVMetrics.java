@@ -137,6 +137,11 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                     BaseUnits.BYTES,
                     "Free space on the store's file system",
                     Stats::freeBytes);
+            gauge(
+                    "logkv.compression.ratio",
+                    null,
+                    "Uncompressed bytes of entries per byte of tables",
+                    stats -> stats.tree().compressionRatio());
             gauge("logkv.memory", BaseUnits.BYTES, "Memory used by memtables", Stats::indexBytes);
             gauge(
                     "logkv.memory.max",

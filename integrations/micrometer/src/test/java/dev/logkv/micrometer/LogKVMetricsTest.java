@@ -68,6 +68,17 @@ class LogKVMetricsTest {
     }
 
     @Test
+    void compressionRatio_isThatOfTheTables() {
+        db.put(new byte[1], new byte[900]);
+        db.flush();
+        metrics.bindTo(registry);
+
+        assertThat(gauge("logkv.compression.ratio"))
+                .isPositive()
+                .isEqualTo(db.stats().tree().compressionRatio());
+    }
+
+    @Test
     void bindTo_allMeters_haveTheTags() {
         metrics.bindTo(registry);
 

@@ -225,6 +225,7 @@ public final class InfoCommand {
         sum.accept("store_disk_bytes", Stats::diskBytes);
         sum.accept("store_log_bytes", Stats::logBytes);
         sum.accept("store_table_bytes", stats -> stats.tree().bytes());
+        report.addDecimal("store_compression_ratio", Stores.compressionRatio(all));
         report.add(
                 "store_headroom_bytes",
                 stores.stream().mapToLong(LogKV::headroomBytes).min().orElse(0));

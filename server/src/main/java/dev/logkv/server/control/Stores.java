@@ -1,6 +1,7 @@
 package dev.logkv.server.control;
 
 import dev.logkv.LogKV;
+import dev.logkv.Stats;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.spi.Replica;
 import java.util.List;
@@ -19,5 +20,13 @@ public final class Stores {
         return standalone == null
                 ? executor.replicas().stream().map(Replica::store).toList()
                 : List.of(standalone);
+    }
+
+    /** Returns the {@link Stats.TreeStats#compressionRatio} of several stores together. */
+    public static double compressionRatio(List<Stats> stores) {
+        long bytes = stores.stream().mapToLong(stats -> stats.tree().bytes()).sum();
+        long uncompressed =
+                stores.stream().mapToLong(stats -> stats.tree().uncompressedBytes()).sum();
+        return bytes == 0 ? 0 : (double) uncompressed / bytes;
     }
 }

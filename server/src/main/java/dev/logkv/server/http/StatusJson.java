@@ -1,5 +1,6 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.control.Stores;
 import dev.logkv.server.executor.SlowLog;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
@@ -59,6 +60,8 @@ final class StatusJson {
         count("heap_bytes", (long) reading.get(Quantity.HEAP_BYTES));
         count("heap_bytes_max", Runtime.getRuntime().maxMemory());
         count("disk_bytes", (long) reading.get(Quantity.DISK_BYTES));
+        json.writeNumberProperty(
+                "compression_ratio", (float) Stores.compressionRatio(reading.stores()));
         count("headroom_bytes", server.headroomBytes());
     }
 

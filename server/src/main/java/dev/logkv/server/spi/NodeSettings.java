@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bind the address on which the Raft port listens
  * @param credentials for mutual TLS between nodes; null only if the bind address is loopback
- * @param storeOptions returns new options for each shard's store
+ * @param storeOptions returns new options for the shard's store in a directory
  * @param memoryBytes the budget for the memtables of all shards together
  * @param preparer makes a store ready to be served as a shard, before a cluster is founded with it;
  *     throws {@link IllegalStateException} if it cannot be
@@ -28,7 +29,7 @@ public record NodeSettings(
         InetAddress bind,
         NodeAddress address,
         @Nullable Credentials credentials,
-        Supplier<Options.Builder> storeOptions,
+        Function<Path, Options.Builder> storeOptions,
         long memoryBytes,
         InstantSource clock,
         Consumer<LogKV> preparer) {

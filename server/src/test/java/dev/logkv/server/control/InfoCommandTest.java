@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.TestServer;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -50,6 +51,18 @@ class InfoCommandTest {
                         "store_sequence:" + server.store().stats().sequence(),
                         "db0:keys=2,expires=1,avg_ttl=0",
                         "db3:keys=1,expires=0,avg_ttl=0");
+    }
+
+    @Test
+    void info_compressionRatio_isThatOfTheTables() {
+        assertThat(server.run("INFO").lines()).contains("store_compression_ratio:0.00");
+        server.run("SET k " + "v".repeat(900));
+        server.store().flush();
+
+        double ratio = server.store().stats().tree().compressionRatio();
+        assertThat(ratio).isBetween(0.1, 1.0);
+        assertThat(server.run("INFO").lines())
+                .contains(String.format(Locale.ROOT, "store_compression_ratio:%.2f", ratio));
     }
 
     @Test

@@ -46,7 +46,9 @@ class StatusPageTest {
 
         assertThat(status.get("verdict").getAsString()).isEqualTo("healthy");
         assertThat(status.get("server").toString())
-                .contains("\"keys\":3,\"clients\":2,\"blocked_clients\":1,");
+                .contains(
+                        "\"keys\":3,\"clients\":2,\"blocked_clients\":1,",
+                        "\"compression_ratio\":0.0,");
         assertThat(status.has("cluster")).isFalse();
     }
 

@@ -105,13 +105,14 @@ function showData() {
 
 function showTiles({ server, cluster, last_minute: minute }) {
   const headroom = server.headroom_bytes == null ? 'no known limit' : `${format.bytes(server.headroom_bytes)} headroom`;
+  const compression = server.compression_ratio > 1 ? `, tables compressed ${server.compression_ratio.toFixed(1)}\u00d7` : '';
   update(byId('tiles'), ...[
     ['Commands/s', format.rate(minute.commands), 'last minute'],
     ['Latency, p99', format.seconds(minute.request_p99), 'last minute'],
     ['Keys', (server.keys < 1e9 ? format.count : format.compact)(server.keys), cluster ? 'on this node' : 'in all databases'],
     ['Clients', format.count(server.clients), `${format.count(server.blocked_clients)} blocked`],
     ['Heap', format.bytes(server.heap_bytes), `of ${format.bytes(server.heap_bytes_max)}`],
-    ['Disk', format.bytes(server.disk_bytes), headroom],
+    ['Disk', format.bytes(server.disk_bytes), headroom + compression],
   ].map(([label, value, remark]) =>
     element('div', element('dt', label), element('dd.value', value), element('dd.muted', remark))));
 }

@@ -1,0 +1,60 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.Compression;
+import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.StoreFile;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Infers from a store's tables with which compression it was last written. */
+public final class StoredCompression {
+
+    /** In this format, a table without a compressible block does not record its compressor. */
+    private static final int FIRST_VERSION = 1;
+
+    private record Found(long number, long bytes, int version, boolean isLz4) {}
+
+    private StoredCompression() {}
+
+    /** See {@link dev.logkv.LogKV#compressionOf}. */
+    public static Compression of(Directory directory) throws IOException {
+        return isLz4(intactTables(directory)) ? Compression.LZ4 : Compression.NONE;
+    }
+
+    /** The newest table decides, unless the largest was compressed in the first format. */
+    private static boolean isLz4(List<Found> tables) {
+        if (tables.isEmpty()) {
+            return false;
+        }
+        Found newest = Collections.max(tables, Comparator.comparingLong(Found::number));
+        Found largest = Collections.max(tables, Comparator.comparingLong(Found::bytes));
+        return newest.isLz4() || (largest.isLz4() && largest.version() == FIRST_VERSION);
+    }
+
+    /** Skips tables that are unfinished or corrupt, or that a running writer has just deleted. */
+    private static List<Found> intactTables(Directory directory) throws IOException {
+        List<Found> tables = new ArrayList<>();
+        MemorySegment header = MemorySegment.ofArray(new byte[Envelope.BYTES]);
+        for (String name : directory.list()) {
+            OptionalLong number = TableFiles.number(name);
+            try (StoreFile file = number.isPresent() ? directory.openIfPresent(name) : null) {
+                byte id = file == null ? -1 : TableFooter.compressionOf(file);
+                if (file != null && id >= 0 && file.read(0, header) == Envelope.BYTES) {
+                    tables.add(
+                            new Found(
+                                    number.getAsLong(),
+                                    file.size(),
+                                    Envelope.version(header),
+                                    id == Compression.LZ4.id()));
+                }
+            }
+        }
+        return tables;
+    }
+}
