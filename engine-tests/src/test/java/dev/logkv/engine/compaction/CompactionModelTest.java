@@ -141,7 +141,8 @@ final class CompactionModelTest {
                             everything ? ManualCompaction.of(tree.version) : ManualCompaction.NONE,
                             Long.MAX_VALUE,
                             0,
-                            nowMillis % 3 * 1_000);
+                            nowMillis % 3 * 1_000,
+                            false);
             if (random.nextInt(5) == 0) {
                 cancel(input);
             }

@@ -123,6 +123,60 @@ final class LevelTriggersTest {
         assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
     }
 
+    @Test
+    void garbageBound_overwritesPileUp_requiresARoundBeforeItThrottles() throws IOException {
+        GarbageBound bound = boundOfUnit(20);
+        List<Double> debts = new ArrayList<>();
+        List<Boolean> due = new ArrayList<>();
+        for (int run = 0; run < 8; run++) {
+            flush(0, 20);
+            debts.add(bound.debt(tree.version, 0));
+            due.add(bound.isRoundDue(tree.version));
+        }
+        assertThat(due.indexOf(true)).isEqualTo(4);
+        assertThat(debts.subList(0, 5)).containsOnly(0.0);
+        assertThat(debts).isSorted().last(DOUBLE).isGreaterThan(1);
+    }
+
+    @Test
+    void garbageBound_lastRoundOnlyAddedKeys_allowsAnyBacklogUntilItIsReset() throws IOException {
+        GarbageBound bound = boundOfUnit(20);
+        long sealedBytes = 2 * tree.version.runs().getLast().liveBytes();
+        observeRound(bound, 0);
+        assertThat(bound.debt(tree.version, sealedBytes)).as("overwrites").isGreaterThan(1);
+        observeRound(bound, 1_000);
+        observeRound(bound, 2_000);
+        assertThat(bound.debt(tree.version, sealedBytes)).as("new keys").isZero();
+        bound.reset();
+        assertThat(bound.debt(tree.version, 4 * sealedBytes)).isGreaterThan(1);
+    }
+
+    @Test
+    void garbageBound_bulkLoad_causesNoDebt() throws IOException {
+        GarbageBound bound = boundOfUnit(20);
+        flush(0, 2_000);
+        assertThat(bound.debt(tree.version, 0)).isZero();
+    }
+
+    /** Builds a bottom level of five units, and returns a bound whose unit is such a run. */
+    private GarbageBound boundOfUnit(int entries) throws IOException {
+        bottomOf(5 * entries);
+        flush(0, entries);
+        long unitBytes = tree.version.runs().getFirst().liveBytes();
+        observeRound(new GarbageBound(unitBytes), 0);
+        return new GarbageBound(unitBytes);
+    }
+
+    /** Flushes 100 keys and compacts them into the bottom level. */
+    private void observeRound(GarbageBound bound, int from) throws IOException {
+        flush(from, 100);
+        ManualCompaction backlog = ManualCompaction.of(tree.version);
+        while (tree.version.runs().size() > 1) {
+            Version before = tree.version;
+            bound.observe(step(backlog), before, tree.version);
+        }
+    }
+
     /** A bulk load must not throttle writers. */
     @Test
     void debt_oneRunThatIsMuchLargerThanTheBottom_isNone() throws IOException {
@@ -233,13 +287,20 @@ final class LevelTriggersTest {
     }
 
     private PickerInput input(ManualCompaction backlog, boolean idle) {
-        return new PickerInput(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0);
+        return new PickerInput(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0, false);
     }
 
     private Plan pickAfter(long scans) {
         return tree.picker.pick(
                 tree.version,
                 new PickerInput(
-                        sequence, 0, false, ManualCompaction.NONE, Long.MAX_VALUE, 0, scans));
+                        sequence,
+                        0,
+                        false,
+                        ManualCompaction.NONE,
+                        Long.MAX_VALUE,
+                        0,
+                        scans,
+                        false));
     }
 }

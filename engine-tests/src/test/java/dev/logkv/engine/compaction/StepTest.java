@@ -248,11 +248,11 @@ final class StepTest {
     }
 
     private PickerInput input(ManualCompaction backlog, long freeBytes) {
-        return new PickerInput(sequence, 0, false, backlog, freeBytes, 0, 0);
+        return new PickerInput(sequence, 0, false, backlog, freeBytes, 0, 0, false);
     }
 
     private static PickerInput input(ManualCompaction backlog, long[] snapshots) {
-        return new PickerInput(snapshots[0], 0, false, backlog, Long.MAX_VALUE, 0, 0);
+        return new PickerInput(snapshots[0], 0, false, backlog, Long.MAX_VALUE, 0, 0, false);
     }
 
     private long entries() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FlushDivision {
 
     /** A table that overlaps existing tables has the full table size divided by this. */
-    private static final int PARTS = 4;
+    private static final int PARTS = 8;
 
     /** Lower limit, in bytes, of the reduced size for overlapping tables. */
     private static final int PART_BYTES_LEAST = 16 << 10;

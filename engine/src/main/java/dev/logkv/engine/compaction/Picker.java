@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * space amplification is low. A compaction into the bottom level rewrites all of it, however small
  * the input, so it starts only when the upper levels together are large enough ({@link
  * BottomLevelCost}). In an idle store, it competes with no writes and the threshold is much lower.
- * A small store with frequent scans is kept in one run.
+ * A small store with frequent scans is kept in one run. Under overwrites, the {@link GarbageBound}
+ * starts a round earlier.
  *
  * <p><b>Rounds.</b> A round is one complete compaction, from its first step to its last. The first
  * step marks the source runs, and later steps continue with the same ones. Runs added in the
@@ -289,7 +290,8 @@ public final class Picker {
                 && BottomLevelCost.revealsDeadValues(all, tree.bottom())) {
             return new Round(all, tree.bottomTarget());
         }
-        if (BottomLevelCost.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
+        if ((input.isRoundDue() && !all.isEmpty())
+                || BottomLevelCost.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
             return new Round(all, tree.bottomTarget());
         }
         if (input.wantedBytes() > 0

@@ -12,6 +12,7 @@ package dev.logkv.engine.compaction;
  * @param wantedBytes the reclaimed bytes that justify a compaction because disk space is short, or
  *     0
  * @param scans estimated number of scans between two flushes
+ * @param isRoundDue whether the {@link GarbageBound} requires a round into the bottom level
  */
 public record PickerInput(
         long oldestSnapshot,
@@ -20,4 +21,5 @@ public record PickerInput(
         ManualCompaction backlog,
         long freeBytes,
         long wantedBytes,
-        long scans) {}
+        long scans,
+        boolean isRoundDue) {}

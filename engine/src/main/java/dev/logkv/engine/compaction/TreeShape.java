@@ -44,6 +44,12 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      */
     private static final int TABLES_OF_A_STEP = 2;
 
+    /** Under write load, a compaction's table takes at most the store's size divided by this. */
+    private static final int PART_OF_STORE = 64;
+
+    /** Lower limit, in bytes, of that size. The options may set less. */
+    private static final long LOADED_BYTES_LEAST = 16 << 20;
+
     /** Returns the default shape with the given table size. */
     public static TreeShape of(long tableBytes) {
         return new TreeShape(tableBytes, RUNS_PER_LEVEL, UPPER_LEVELS, TableSettings.BLOCK_BYTES);
@@ -59,6 +65,17 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
         return part >= tableBytes
                 ? this
                 : new TreeShape(part, runsPerLevel, upperLevels, blockBytes);
+    }
+
+    /**
+     * Returns this shape with the table size for compactions under write load. A step writes its
+     * output before it frees its input, so smaller tables lower the peak space.
+     *
+     * @param storeBytes the size of all tables
+     */
+    TreeShape underLoad(long storeBytes) {
+        long part = Math.max(storeBytes / PART_OF_STORE, LOADED_BYTES_LEAST);
+        return new TreeShape(Math.min(part, tableBytes), runsPerLevel, upperLevels, blockBytes);
     }
 
     /** Returns the write limit of one compaction step, in bytes. */

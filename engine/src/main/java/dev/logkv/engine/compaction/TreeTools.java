@@ -37,6 +37,13 @@ public record TreeTools(
         return new TreeTools(directory, settings.forColdTables(), values, shape, numbers);
     }
 
+    /**
+     * Returns these tools with the {@linkplain TreeShape#underLoad table size under write load}.
+     */
+    public TreeTools underLoad(long storeBytes) {
+        return new TreeTools(directory, settings, values, shape.underLoad(storeBytes), numbers);
+    }
+
     public Picker picker() {
         return new Picker(shape, values);
     }

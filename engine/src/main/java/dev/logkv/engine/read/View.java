@@ -144,6 +144,15 @@ public final class View {
                 .orElseThrow(() -> new IllegalStateException("segment " + number + " is not open"));
     }
 
+    /** Returns the total size of the segments that await flushing. */
+    public long sealedBytes() {
+        long bytes = 0;
+        for (int i = 1; i < segments.length; i++) {
+            bytes += segments[i].capacity();
+        }
+        return bytes;
+    }
+
     public Memtable oldestMemtable() {
         return memtables[memtables.length - 1];
     }

@@ -1,6 +1,7 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Options;
+import dev.logkv.engine.compaction.GarbageBound;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.ValueSettings;
@@ -144,6 +145,8 @@ final class StoreAssembly {
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
         DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
+        GarbageBound garbage =
+                new GarbageBound(Math.max(options.segmentBytes(), shape.tableBytes()));
         Throttle throttle =
                 new Throttle(
                         scheduler,
@@ -151,7 +154,10 @@ final class StoreAssembly {
                         memoryBudget,
                         environment.memory(),
                         options.stallTimeout(),
-                        tools.picker()::debt,
+                        view ->
+                                Math.max(
+                                        tools.picker().debt(view.version()),
+                                        garbage.debt(view.version(), view.sealedBytes())),
                         measures);
         SpaceWait spaceWait =
                 new SpaceWait(scheduler, events, measures, toMerge, options.stallTimeout());
@@ -248,6 +254,7 @@ final class StoreAssembly {
                         throttle,
                         diskBudget,
                         headroom,
+                        garbage,
                         spaceWait,
                         health,
                         scheduler,

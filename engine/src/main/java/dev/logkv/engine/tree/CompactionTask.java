@@ -190,6 +190,9 @@ public final class CompactionTask implements Task {
         long free = context.freeBytes();
         idle = isIdle();
         boolean tidy = isCalm() || idle;
+        if (tidy || backlog != null) {
+            context.garbage().reset();
+        }
         Version version = context.tables().version();
         long[] snapshots = context.snapshots().sequences();
         long now = context.snapshots().expiryMillis(context.expiryClock());
@@ -209,7 +212,8 @@ public final class CompactionTask implements Task {
                         leastWanted(wanted, context.headroom().wantedBytes()),
                         recentScans.count(
                                 version.log().number(),
-                                context.measures().scans().latency().count()));
+                                context.measures().scans().latency().count()),
+                        context.garbage().isRoundDue(version));
         TreeTools tools = context.diskBudget().tools();
         CorruptFiles.Known corrupt = containment.update(version);
         if (containment.announce()) {
@@ -307,9 +311,13 @@ public final class CompactionTask implements Task {
             return awaitSpace();
         }
         Recorded event = context.measures().merge(plan.getClass().getSimpleName());
+        boolean isUnderLoad = !calm && !idle && backlog == null;
+        TreeTools tools =
+                isUnderLoad
+                        ? step.tools().underLoad(context.diskBudget().tableBytes())
+                        : step.tools();
         Outcome outcome =
-                step.tools()
-                        .compactor()
+                tools.compactor()
                         .execute(
                                 plan,
                                 step.version(),
@@ -320,6 +328,7 @@ public final class CompactionTask implements Task {
         if (outcome != null) {
             install(outcome);
             context.headroom().executed(plan);
+            context.garbage().observe(plan, step.version(), context.tables().version());
             backlog = backlog == null ? null : backlog.after(plan, outcome);
             event.ended(CompactionContext.bytes(outcome), outcome.tables().size());
         }

@@ -9,7 +9,6 @@ import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.version.Version;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +72,7 @@ public final class Throttle {
     private final long memoryBudget;
     private final MemoryAllocator memory;
     private final Duration stallTimeout;
-    private final ToDoubleFunction<Version> mergeDebt;
+    private final ToDoubleFunction<View> mergeDebt;
     private final Measures measures;
 
     /** Whether stalls are permanently disabled. Guarded by this. */
@@ -102,7 +101,7 @@ public final class Throttle {
      * @param memoryBudget this store's own budget, in bytes
      * @param memory reports the debt of a budget that several stores share
      * @param stallTimeout the longest that a write may stall
-     * @param mergeDebt computes the compaction debt of a version
+     * @param mergeDebt computes the compaction debt of a view
      */
     public Throttle(
             Scheduler scheduler,
@@ -110,7 +109,7 @@ public final class Throttle {
             long memoryBudget,
             MemoryAllocator memory,
             Duration stallTimeout,
-            ToDoubleFunction<Version> mergeDebt,
+            ToDoubleFunction<View> mergeDebt,
             Measures measures) {
         this.scheduler = scheduler;
         this.state = state;
@@ -129,7 +128,7 @@ public final class Throttle {
         CompletableFuture<@Nullable Void> released = null;
         synchronized (this) {
             View view = state.view();
-            debt = Math.max(flushDebt(view), mergeDebt.applyAsDouble(view.version()));
+            debt = Math.max(flushDebt(view), mergeDebt.applyAsDouble(view));
             if ((isFull(view) || loadStalls > 0) && !ended) {
                 if (stopped == null) {
                     stopped = new CompletableFuture<>();
@@ -179,13 +178,11 @@ public final class Throttle {
     }
 
     private static double sealedSegments(View view) {
-        long all = -view.segments()[0].capacity();
         long longest = 1;
         for (Segment segment : view.segments()) {
-            all += segment.capacity();
             longest = Math.max(longest, segment.capacity());
         }
-        return (double) all / longest;
+        return (double) view.sealedBytes() / longest;
     }
 
     /** Fails the stalled writers and disables stalls, because no more flushes will run. */
