@@ -472,7 +472,8 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Flushes, runs a full compaction and waits for it. This reclaims the space of all data that
-     * was overwritten, deleted or expired before the call, unless an open snapshot can see it.
+     * was overwritten, deleted or expired before the call, unless an open snapshot can see it. It
+     * also frees the log's preallocated space.
      *
      * <p>A full compaction rewrites much of the store. Writes can continue meanwhile, but the call
      * does not wait for their data to be compacted. The store compacts automatically in the
@@ -522,6 +523,9 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Fsyncs the log, stops background work, and releases all files and memory. Calls that are
      * still running on other threads throw {@link IllegalStateException}, as do open cursors and
      * zero-copy reads. Closing a closed store has no effect.
+     *
+     * <p>If the log has a large segment that is partly unused, the log is flushed so that its space
+     * is freed. A failure of that step loses nothing and does not fail the call.
      *
      * @throws LogKVException.Io if the final fsync fails; all resources are still released
      */

@@ -28,6 +28,7 @@ public final class CrashWorkloads {
     public static List<CrashWorkload> all(long seed) {
         List<CrashWorkload> all = new ArrayList<>(ofTheLog(seed));
         all.addAll(TreeWorkloads.all(seed));
+        all.add(workloads(seed).shrinks());
         for (int i = 0; i < all.size(); i++) {
             all.set(i, all.get(i).on(ForceReach.inTurn(seed + i)));
         }
@@ -197,6 +198,17 @@ public final class CrashWorkloads {
         script.put(BUFFERED, 500, 1200);
         script.put(BUFFERED, 500, 1200);
         return script.workload("closed and opened", 8 << 10, 0, 18, 64);
+    }
+
+    /** Each large value outgrows the short segment, and makes the log roll to a longer one. */
+    private CrashWorkload shrinks() {
+        for (StoreAction shrink : List.of(new StoreAction.Compact(), new StoreAction.Reopen())) {
+            script.put(BUFFERED, 256 << 10, 260 << 10);
+            script.put(script.either(), 10, 700);
+            script.add(shrink);
+            script.put(script.either(), 10, 700);
+        }
+        return script.workload("oversized segments", 2 << 20, 0, 6, 96);
     }
 
     private CrashWorkload backgroundSync() {

@@ -566,9 +566,9 @@ public final class SeededBugs {
                         "a restored store is there before its files are durable",
                         "backup/StoreRestore.java",
                         """
-                        copy.allocate(bytes, bytesInStore(stored));
+                        copy.allocate(bytes, target.length());
                         copy.force();""",
-                        "copy.allocate(bytes, bytesInStore(stored));",
+                        "copy.allocate(bytes, target.length());",
                         "backups restored"));
     }
 }

@@ -125,7 +125,7 @@ class IdleStoreTest {
     @Test
     void rest_littleIsWrittenAllTheTime_givesTheSpaceOfDeletedKeysBack() {
         put(store, 0, 60_000);
-        store.db().compact();
+        store.db().flush();
         long bytes = store.db().stats().tree().bytes();
         for (int i = 0; i < 50_000; i++) {
             store.db().delete(key(i));

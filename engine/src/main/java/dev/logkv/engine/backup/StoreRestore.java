@@ -9,7 +9,9 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.EndMark;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.log.RecordScanner;
+import dev.logkv.engine.log.SegmentCopy;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.version.Manifest;
 import dev.logkv.engine.version.StoredManifest;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -34,6 +37,14 @@ final class StoreRestore {
     interface Last {
         void run() throws IOException;
     }
+
+    /**
+     * A file of the new store.
+     *
+     * @param bytes how much of the stored file is copied
+     * @param length the length to which the copy is extended with zeros
+     */
+    private record Target(StoredFile stored, long bytes, long length) {}
 
     private final FileSystem fileSystem;
     private final Directory repository;
@@ -85,7 +96,7 @@ final class StoreRestore {
             checkEmpty(directory);
             deleteAll(directory);
             try {
-                checkSpace(directory);
+                checkSpace(directory, end);
                 copyAll(directory, end, branch);
                 last.run();
                 directory.delete(StoredManifest.RESTORING);
@@ -138,10 +149,10 @@ final class StoreRestore {
         }
     }
 
-    private void checkSpace(Directory directory) throws IOException {
+    private void checkSpace(Directory directory, LogEnd end) throws IOException {
         long needed = 0;
-        for (StoredFile file : plan.allFiles()) {
-            needed += bytesInStore(file);
+        for (Target target : targets(end)) {
+            needed += target.length();
         }
         long free = directory.freeBytes();
         if (free < needed) {
@@ -159,14 +170,10 @@ final class StoreRestore {
     private void copyAll(Directory directory, LogEnd end, UUID branch) throws IOException {
         directory.create(StoredManifest.RESTORING).close();
         directory.sync();
-        for (StoredFile file : plan.files()) {
-            copy(file, file.bytes(), directory);
+        for (Target target : targets(end)) {
+            copy(target, directory);
         }
-        List<StoredPart> log = plan.log();
-        for (int i = 0; i < log.size() - 1; i++) {
-            copy(log.get(i).file(), log.get(i).file().bytes(), directory);
-        }
-        copyLast(log.getLast().file(), end, directory);
+        markEnd(plan.log().getLast().file(), end, directory);
         LostFeeds.mark(directory, plan.backup().storeId(), feeds, nowMillis);
         directory.sync();
         Manifest.create(
@@ -177,7 +184,34 @@ final class StoreRestore {
                 .close();
     }
 
-    private void copy(StoredFile stored, long bytes, Directory directory) throws IOException {
+    private List<Target> targets(LogEnd end) throws IOException {
+        List<Target> targets = new ArrayList<>();
+        for (StoredFile file : plan.files()) {
+            targets.add(new Target(file, file.bytes(), fullLength(file)));
+        }
+        for (StoredPart part : plan.log().subList(0, plan.log().size() - 1)) {
+            StoredFile file = part.file();
+            // The next segment is chained to the header of one without records.
+            boolean isEmpty = file.bytes() == SegmentHeader.BYTES;
+            targets.add(
+                    isEmpty
+                            ? new Target(file, file.bytes(), fullLength(file))
+                            : fitted(file, file.bytes()));
+        }
+        targets.add(fitted(plan.log().getLast().file(), end.usedBytes()));
+        return targets;
+    }
+
+    private Target fitted(StoredFile segment, long usedBytes) throws IOException {
+        long capacity = fullLength(segment);
+        boolean isOversized = SegmentSizes.isOversized(capacity, usedBytes);
+        return new Target(
+                segment, usedBytes, isOversized ? SegmentCopy.capacityFor(usedBytes) : capacity);
+    }
+
+    private void copy(Target target, Directory directory) throws IOException {
+        StoredFile stored = target.stored();
+        long bytes = target.bytes();
         try (StoreFile source = repository.open(stored.name());
                 StoreFile copy = directory.create(RepositoryFiles.storeName(stored.name()))) {
             CRC32C checksum = new CRC32C();
@@ -187,13 +221,16 @@ final class StoreRestore {
                 throw new LogKVException.Corruption(
                         stored.name(), 0, "the file has changed while it was copied");
             }
-            copy.allocate(bytes, bytesInStore(stored));
+            if (target.length() != fullLength(stored)) {
+                SegmentHeader header = header(copy).withCapacity(target.length());
+                copy.write(0, MemorySegment.ofArray(header.toBytes()));
+            }
+            copy.allocate(bytes, target.length());
             copy.force();
         }
     }
 
-    private void copyLast(StoredFile stored, LogEnd end, Directory directory) throws IOException {
-        copy(stored, end.usedBytes(), directory);
+    private void markEnd(StoredFile stored, LogEnd end, Directory directory) throws IOException {
         String name = RepositoryFiles.storeName(stored.name());
         try (StoreFile copy = directory.open(name)) {
             copy.write(end.usedBytes(), EndMark.of(header(copy), end));
@@ -201,8 +238,8 @@ final class StoreRestore {
         }
     }
 
-    /** Returns a file's size in the store; a log segment is extended to its full capacity. */
-    private long bytesInStore(StoredFile stored) throws IOException {
+    /** Returns a file's size in the original store, which for a log segment is its capacity. */
+    private long fullLength(StoredFile stored) throws IOException {
         if (!RepositoryFiles.isLog(stored.name())) {
             return stored.bytes();
         }

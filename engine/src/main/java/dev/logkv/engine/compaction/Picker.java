@@ -117,7 +117,8 @@ public final class Picker {
                                         table ->
                                                 GarbageEstimate.removable(table, version, input)
                                                         > 0))
-                && Collections.disjoint(Relocation.toBound(version), input.backlog().segments());
+                && Collections.disjoint(
+                        Relocation.due(version, input.backlog()), input.backlog().segments());
     }
 
     /** Returns whether a table belongs to the backlog. */
@@ -392,7 +393,7 @@ public final class Picker {
     private Plan relocate(Version version, Run bottom, PickerInput input) {
         Set<Long> due =
                 input.idle() || !input.backlog().segments().isEmpty()
-                        ? Relocation.toBound(version)
+                        ? Relocation.due(version, input.backlog())
                         : Set.of();
         if (due.isEmpty() && input.wantedBytes() > 0) {
             due = Relocation.forSpace(version, input.wantedBytes());

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * <p>Relocation costs a segment's live bytes and reclaims its dead bytes, so the segments with the
  * lowest live fraction go first. A compaction into the bottom level rewrites its tables anyway, so
  * it also relocates the values that it meets in mostly dead segments. If that is not enough, tables
- * are rewritten just to empty segments; see {@link #toBound} and {@link #forSpace}.
+ * are rewritten just to empty segments; see {@link #due} and {@link #forSpace}.
  */
 final class Relocation {
 
@@ -45,6 +45,9 @@ final class Relocation {
 
     /** When disk space is wanted, a segment is emptied if this fraction of it can be reclaimed. */
     private static final double RECLAIMABLE_MIN = 0.05;
+
+    /** A manual compaction empties a segment if this fraction of it can be reclaimed. */
+    private static final double RECLAIMABLE_ON_REQUEST = 0.15;
 
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
     private static final int SPACE_PART = 2;
@@ -99,7 +102,7 @@ final class Relocation {
      * Returns the segments to empty to bring the value log's space amplification down to {@link
      * #GOAL}, or none if it is within {@link #BOUND}.
      */
-    static Set<Long> toBound(Version version) {
+    private static Set<Long> toBound(Version version) {
         long files = version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum();
         long live = version.segments().stream().mapToLong(SegmentMeta::liveBytes).sum();
         if (files <= BOUND * live) {
@@ -114,6 +117,21 @@ final class Relocation {
             files -= segment.fileBytes() - segment.liveBytes();
         }
         return Set.copyOf(emptied);
+    }
+
+    /**
+     * Returns the segments to empty in an idle store or for a manual compaction: those of {@link
+     * #toBound}, and the backlog's segments that have much garbage or unused space.
+     */
+    static Set<Long> due(Version version, ManualCompaction backlog) {
+        Set<Long> due = new HashSet<>(toBound(version));
+        for (SegmentMeta segment : version.segments()) {
+            if (backlog.segments().contains(segment.id())
+                    && reclaimable(segment) >= RECLAIMABLE_ON_REQUEST * segment.fileBytes()) {
+                due.add(segment.id());
+            }
+        }
+        return due;
     }
 
     /**

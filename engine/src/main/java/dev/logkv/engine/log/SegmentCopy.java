@@ -26,9 +26,7 @@ public record SegmentCopy(SegmentHeader header, MemorySegment bytes) {
      */
     public long writeTo(StoreFile copy, LogEnd end) throws IOException {
         long used = end.usedBytes();
-        long length =
-                (used + 2 * RecordFormat.HEADER_BYTES + MappedStores.PAGE_BYTES - 1)
-                        & -MappedStores.PAGE_BYTES;
+        long length = capacityFor(used);
         MemorySegment mark = EndMark.of(header, end);
         try (Arena own = Arena.ofConfined()) {
             MemorySegment first = own.allocate(SegmentHeader.BYTES, Long.BYTES);
@@ -41,5 +39,11 @@ public record SegmentCopy(SegmentHeader header, MemorySegment bytes) {
         copy.write(used, mark);
         copy.allocate(used + mark.byteSize(), length);
         return length;
+    }
+
+    /** Returns the length of a copy: whole pages, with room for a mark and the end marker. */
+    public static long capacityFor(long usedBytes) {
+        return (usedBytes + 2 * RecordFormat.HEADER_BYTES + MappedStores.PAGE_BYTES - 1)
+                & -MappedStores.PAGE_BYTES;
     }
 }

@@ -10,8 +10,8 @@ package dev.logkv.engine.log;
  */
 public final class SegmentSizes {
 
-    /** Size of the first segment. */
-    private static final long FIRST_BYTES = 256 << 10;
+    /** Size of the first segment, and of the one in an idle, compacted or closed store. */
+    public static final long FIRST_BYTES = 256 << 10;
 
     /** Size of the second segment; each later one is twice as large as its predecessor. */
     private static final long SECOND_BYTES = 1 << 20;
@@ -22,7 +22,15 @@ public final class SegmentSizes {
     /** A segment takes at most 1/64 of the space available to the store. */
     private static final int PART_OF_ROOM = 64;
 
+    /** A segment is oversized if at least its capacity divided by this is unused. */
+    private static final int UNUSED_PART = 4;
+
     private SegmentSizes() {}
+
+    /** Returns whether a segment that will not fill up wastes enough space to be replaced. */
+    public static boolean isOversized(long capacity, long usedBytes) {
+        return capacity > FIRST_BYTES && capacity - usedBytes >= capacity / UNUSED_PART;
+    }
 
     /**
      * Returns the size of the first segment.

@@ -242,8 +242,9 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public void compact() {
         checkOpen();
-        parts.flush().flush();
+        parts.flush().flushBefore(parts.active().sealAndShrink());
         parts.compaction().compact();
+        closer.shrinker().afterCompaction();
     }
 
     @Override
@@ -272,7 +273,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public void close() {
         try {
-            closer.close();
+            closer.close(true);
         } finally {
             feeds.close();
         }

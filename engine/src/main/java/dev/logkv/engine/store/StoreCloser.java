@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a store in an order that loses no data. It stops writes, stops background work, syncs the
- * log, releases files, mappings and memory, and releases the directory lock last.
+ * log, {@linkplain LogShrinker shrinks} it, releases files, mappings and memory, and releases the
+ * directory lock last.
  *
  * <p>It waits briefly for point reads, and not at all for cursors. A reader whose memory is
  * released gets an {@link IllegalStateException} in its own thread, and nothing worse.
@@ -32,6 +33,7 @@ final class StoreCloser {
     private static final long CALL_NANOS = 1_000_000;
 
     private final StoreParts parts;
+    private final LogShrinker shrinker;
 
     /** Null unless the store is read-only. */
     private final @Nullable StoreReader reader;
@@ -41,18 +43,30 @@ final class StoreCloser {
     StoreCloser(StoreParts parts, @Nullable StoreReader reader) {
         this.parts = parts;
         this.reader = reader;
+        this.shrinker = new LogShrinker(parts);
+    }
+
+    LogShrinker shrinker() {
+        return shrinker;
+    }
+
+    /** Closes a store whose opening has failed, and leaves its log as it is. */
+    void close() {
+        close(false);
     }
 
     /**
      * Closes the store. Waits for the event listener last and without a lock, because the listener
      * may also call close.
+     *
+     * @param shrinks whether to replace oversized log segments
      */
-    void close() {
+    void close(boolean shrinks) {
         if (isClosed()) {
             return;
         }
         try {
-            closeOnce();
+            closeOnce(shrinks);
         } finally {
             parts.events().await();
         }
@@ -65,7 +79,7 @@ final class StoreCloser {
         return closed;
     }
 
-    private synchronized void closeOnce() {
+    private synchronized void closeOnce(boolean shrinks) {
         if (closed) {
             return;
         }
@@ -84,7 +98,7 @@ final class StoreCloser {
                             "close",
                             () -> {
                                 closed = true; // only once the engine thread is running
-                                closeFiles();
+                                closeFiles(shrinks);
                                 return Boolean.TRUE;
                             });
         } catch (Exception e) {
@@ -92,9 +106,10 @@ final class StoreCloser {
         }
     }
 
-    private void closeFiles() {
+    private void closeFiles(boolean shrinks) {
         Cleanup cleanup = new Cleanup();
         parts.checkpointer().close();
+        shrinker.await();
         cleanup.run(parts.loads()::close);
         if (reader != null) {
             reader.await();
@@ -107,6 +122,10 @@ final class StoreCloser {
             cleanup.run(parts.writePath()::endLog);
         }
         cleanup.run(this::deleteUnused);
+        if (shrinks && cleanup.failure() == null) {
+            cleanup.run(shrinker::atClose);
+            cleanup.run(this::deleteUnused); // the short segment, if the roll has failed
+        }
         cleanup.run(patiently(parts.reclaimer()::close));
         cleanup.run(parts.finished()::deletePassing);
         View view = parts.state().view();

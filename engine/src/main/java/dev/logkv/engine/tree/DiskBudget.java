@@ -202,6 +202,19 @@ public final class DiskBudget implements SegmentSupply.Space {
         return directory.freeBytes() >= needed;
     }
 
+    /**
+     * Returns whether a short segment can be created and the whole log flushed, without using a
+     * reserve or deleting held segments.
+     */
+    boolean hasSpaceToShrink() throws IOException {
+        long flushes = 0;
+        for (Segment segment : state.view().segments()) {
+            flushes += flushBytes(segment.usedBytes());
+        }
+        long needed = Math.max(leftByWriters(SegmentSizes.FIRST_BYTES), flushes);
+        return directory.freeBytes() - SegmentSizes.FIRST_BYTES >= needed;
+    }
+
     private long flushBytes(long usedBytes) {
         return usedBytes + usedBytes / 4 + sizes().editBytes();
     }

@@ -77,9 +77,34 @@ public final class FlushTask implements Task {
 
     /** Blocks until all earlier writes are in tables. */
     public void flush() {
-        CompletableFuture<@Nullable Void> reached = waiters.await(active.seal());
+        flushBefore(active.seal());
+    }
+
+    /** Blocks until all segments before the given one are flushed. They must be sealed. */
+    public void flushBefore(long segment) {
+        CompletableFuture<@Nullable Void> reached = waiters.await(segment);
         signal.send();
         Faults.await(context.scheduler(), reached);
+    }
+
+    /**
+     * Rolls to a short segment and flushes the log on the calling thread, if that frees an
+     * oversized segment and there is disk space for it. Call it on an engine thread, after the last
+     * write and after the tasks have stopped.
+     */
+    public void shrinkAtClose() throws IOException {
+        context.show();
+        if (!active.isWorthShrinking() || !context.diskBudget().hasSpaceToShrink()) {
+            return;
+        }
+        active.rollAtClose();
+        writePath.endLog();
+        View view = context.state().view();
+        while (view.hasSealed()) {
+            context.tables().settle();
+            flushOldest(view, Progress.free());
+            view = context.state().view();
+        }
     }
 
     @Override

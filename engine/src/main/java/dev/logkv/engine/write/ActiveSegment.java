@@ -5,6 +5,7 @@ import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
@@ -15,6 +16,7 @@ import dev.logkv.engine.task.Task;
 import dev.logkv.engine.write.SegmentSupply.Purpose;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Arrays;
 
 /**
  * The log segment and memtable that currently receive writes. Seals both and rolls to the next pair
@@ -270,6 +272,53 @@ public final class ActiveSegment {
     }
 
     /**
+     * Like {@link #seal}, but continues in a short segment, and also replaces an oversized empty
+     * one. Further writes return to full-size segments with the next roll.
+     */
+    public long sealAndShrink() {
+        lock.lock();
+        try {
+            checkWritable();
+            if (memtable.entries() > 0 || isOversized(log.active())) {
+                rollToShort();
+            }
+            return log.active().header().number();
+        } catch (LogKVException.OutOfSpace e) {
+            return seal(); // may use the reserved space
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Returns whether a closing store should flush its log, to free an oversized segment. A small
+     * segment with entries is not worth a table, so frequent closes do not create many. Call it
+     * after the last write.
+     */
+    public boolean isWorthShrinking() {
+        return !inDoubt
+                && Arrays.stream(state.view().segments())
+                        .anyMatch(segment -> isOversized(segment) && !isSmallAndUsed(segment));
+    }
+
+    /**
+     * Continues the log in a short segment. Call it on an engine thread, after the last write and
+     * after the tasks have stopped.
+     */
+    public void rollAtClose() throws IOException {
+        rollTo(supply.takeAtClose(), clock.millis());
+    }
+
+    private boolean isSmallAndUsed(Segment segment) {
+        return segment.capacity() <= RESTING_BYTES_MAX
+                && segment.header().firstSequence() < log.nextSequence();
+    }
+
+    private static boolean isOversized(Segment segment) {
+        return SegmentSizes.isOversized(segment.capacity(), segment.usedBytes());
+    }
+
+    /**
      * Does maintenance on an idle store. Takes the write lock, and asks to be retried if it is
      * held.
      *
@@ -306,16 +355,19 @@ public final class ActiveSegment {
     }
 
     private long shrink(long restMillis) {
-        boolean isWorthIt = memtable.entries() == 0 && log.active().capacity() > RESTING_BYTES_MAX;
-        if (!isWorthIt || supply.isReady()) {
+        if (memtable.entries() > 0 || !isOversized(log.active())) {
             return Scheduler.UNTIL_WOKEN;
         }
         if (restMillis < SHRINK_MILLIS) {
             return SHRINK_MILLIS - restMillis;
         }
+        rollToShort();
+        return Scheduler.UNTIL_WOKEN;
+    }
+
+    private void rollToShort() {
         roll(Purpose.REST, clock.millis());
         sync.send(); // the sync task fsyncs the new header, then sleeps
-        return Scheduler.UNTIL_WOKEN;
     }
 
     /**
@@ -410,9 +462,13 @@ public final class ActiveSegment {
                                 ? SegmentHeader.BYTES
                                 : log.capacityNeeded(),
                         purpose);
+        rollTo(next, now);
+        rollStallNanosMax = Math.max(rollStallNanosMax, System.nanoTime() - began);
+    }
+
+    private void rollTo(SegmentSupply.Ready next, long now) {
         LogAnchor anchor = log.next();
         begin(next, index(next, anchor), anchor, now);
-        rollStallNanosMax = Math.max(rollStallNanosMax, System.nanoTime() - began);
     }
 
     private Memtable index(SegmentSupply.Ready next, LogAnchor anchor) {

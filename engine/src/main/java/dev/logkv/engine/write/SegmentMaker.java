@@ -2,6 +2,7 @@ package dev.logkv.engine.write;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.log.BlankSegment;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.MemtableMemory;
@@ -40,9 +41,6 @@ final class SegmentMaker {
      * A segment more than this many times as long as its predecessor was made for a large record.
      */
     private static final int GROWTH_MAX = 4;
-
-    /** The segment length for an idle store. */
-    private static final long RESTING_BYTES = 256 << 10;
 
     private final SegmentFactory factory;
     private final MemoryAllocator allocator;
@@ -127,7 +125,7 @@ final class SegmentMaker {
     private long lengthFor(long capacity, Purpose purpose, Usual usual) throws IOException {
         long length =
                 switch (purpose) {
-                    case REST -> space.sealedSegmentBytes(RESTING_BYTES);
+                    case REST -> space.sealedSegmentBytes(SegmentSizes.FIRST_BYTES);
                     case FLUSH -> space.sealedSegmentBytes(usual.bytes());
                     case WRITES, DELETIONS, RANGE_DELETIONS -> fullSegmentBytes(usual);
                 };

@@ -4,6 +4,8 @@ import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.BlankSegment;
+import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
@@ -54,7 +56,10 @@ public final class SegmentSupply implements Task {
          */
         RANGE_DELETIONS,
 
-        /** For an idle store: a short segment with a small memtable is enough. */
+        /**
+         * For an idle, compacted or closing store: a short segment with a small memtable is enough.
+         * A longer prepared segment or spare file is deleted.
+         */
         REST,
 
         /**
@@ -197,7 +202,7 @@ public final class SegmentSupply implements Task {
                     throw new LogKVException.Io(
                             "the next log segment cannot be created", abandoned);
                 }
-                if (demand == null && ready != null && ready.segment().capacity() >= capacity) {
+                if (demand == null && ready != null && fits(ready, capacity, purpose)) {
                     return ready;
                 }
                 if (demand == null) {
@@ -212,6 +217,22 @@ public final class SegmentSupply implements Task {
             // A failed writer left this request. It may replace the ready segment, so wait for it.
             scheduler.await(asked.handle((_, _) -> Boolean.TRUE));
         }
+    }
+
+    /**
+     * Like {@link #take} for {@link Purpose#REST}, but creates the segment on the calling thread.
+     * Call it on an engine thread, after the task has stopped.
+     */
+    Ready takeAtClose() throws IOException {
+        Demand own = new Demand(SegmentHeader.BYTES, Purpose.REST, new CompletableFuture<>());
+        meet(own);
+        return Faults.await(scheduler, own.future());
+    }
+
+    private static boolean fits(Ready prepared, long capacity, Purpose purpose) {
+        long length = prepared.segment().capacity();
+        return length >= capacity
+                && (purpose != Purpose.REST || length <= SegmentSizes.FIRST_BYTES);
     }
 
     private Ready awaitAsWriter(CompletableFuture<Ready> next) {
@@ -314,15 +335,17 @@ public final class SegmentSupply implements Task {
             usual = usual();
         }
         try {
-            if (prepared != null && prepared.segment().capacity() < wanted.capacity()) {
-                Ready tooShort = prepared;
+            if (prepared != null && !fits(prepared, wanted.capacity(), wanted.purpose())) {
+                Ready unfit = prepared;
                 prepared = null;
-                delete(tooShort);
+                delete(unfit);
             }
             if (wanted.purpose() == Purpose.REST) {
                 // A recycled file could be as long as the segment that is being replaced.
-                finished.wants(Long.MAX_VALUE);
-                finished.deleteSpare();
+                if (usual.bytes() > SegmentSizes.FIRST_BYTES) {
+                    finished.wants(Long.MAX_VALUE);
+                }
+                finished.deleteOversizedSpare();
             }
             Ready met =
                     prepared != null
@@ -331,6 +354,7 @@ public final class SegmentSupply implements Task {
             synchronized (this) {
                 ready = met;
                 isForRest = wanted.purpose() == Purpose.REST;
+                aheadWanted &= !isForRest;
                 demand = null;
             }
             if (isOfWriter(wanted.purpose())) {
@@ -358,16 +382,16 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Deletes the prepared segment so that a longer one with the same name can replace it. The
-     * reference is cleared first: if creating the longer one fails, the log must not continue in
-     * the deleted file.
+     * Deletes the prepared segment so that one of another length with the same name can replace it.
+     * The reference is cleared first: if creating that one fails, the log must not continue in the
+     * deleted file.
      */
-    private void delete(Ready tooShort) throws IOException {
+    private void delete(Ready unfit) throws IOException {
         synchronized (this) {
             ready = null;
         }
-        tooShort.memory().close();
-        factory.delete(tooShort.segment());
+        unfit.memory().close();
+        factory.delete(unfit.segment());
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.logkv.engine.log.recovery;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.Loss;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
@@ -200,9 +201,14 @@ public final class LogSalvage {
                 && (!image.isRecycled() || !new RecordScanner(image, assumed).isFollowed());
     }
 
-    /** Reports a file whose length differs from its header; a truncated one has lost its tail. */
+    /**
+     * Reports a file whose length differs from its header; a truncated one has lost its tail. A
+     * file that was trimmed for a hold ends with its end marker and lacks nothing.
+     */
     private void checkLength(SegmentImage image, SegmentHeader header) {
-        if (header.capacity() != image.bytes().byteSize()) {
+        long bytes = image.bytes().byteSize();
+        long trimmedBytes = nextPosition - header.basePosition() + RecordFormat.HEADER_BYTES;
+        if (bytes != header.capacity() && bytes != trimmedBytes) {
             LogKVException.Corruption other = image.lengthIsWrong(header.capacity());
             lost(image.name(), other.offset(), other.problem(), NEVER_TORN);
         }

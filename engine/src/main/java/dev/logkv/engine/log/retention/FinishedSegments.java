@@ -7,6 +7,7 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.task.Signal;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -323,6 +324,39 @@ public final class FinishedSegments {
         }
     }
 
+    /** Returns the files that are kept for holds, oldest first. */
+    List<Finished> held() {
+        return List.copyOf(finished.values());
+    }
+
+    /** Returns whether a new file of this size fits above the free-space floor. */
+    boolean hasSpaceFor(long bytes) throws IOException {
+        return directory.freeBytes() - bytes >= freeSpaceFloor;
+    }
+
+    /**
+     * Replaces a held file with a shorter copy, unless it was released in the meantime or the store
+     * has readers. A reader may know the segment from an earlier manifest, and expect its full
+     * length.
+     *
+     * @param copy the name of the copy, which must be durable
+     * @return whether the file was replaced
+     */
+    synchronized boolean replace(Finished file, String copy, long bytes) throws IOException {
+        if (!finished.containsKey(file.number())) {
+            return false;
+        }
+        try (Directory.Exclusion alone = directory.exclude()) {
+            if (alone == null) {
+                return false;
+            }
+            directory.rename(copy, file.name());
+        }
+        finished.put(
+                file.number(), new Finished(file.number(), file.name(), bytes, file.sinceMillis()));
+        return true;
+    }
+
     /** Returns the total size of the segment files that are kept for holds. Does not block. */
     public long heldBytes() {
         return finished.values().stream().mapToLong(Finished::bytes).sum();
@@ -369,6 +403,13 @@ public final class FinishedSegments {
             loads.deletePassing();
         }
         deleteSpare();
+    }
+
+    /** Like {@link #deleteSpare}, but keeps a short one. */
+    public void deleteOversizedSpare() throws IOException {
+        if (SegmentSizes.isOversized(spareBytes(), 0)) {
+            deleteSpare();
+        }
     }
 
     /** Deletes the spare, unless there is none or a hold covers it. */

@@ -1,0 +1,77 @@
+package dev.logkv.engine.store;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.FullDevice;
+import dev.logkv.engine.fs.MemoryFileSystem;
+import dev.logkv.engine.log.retention.SegmentTrimmer;
+import dev.logkv.engine.write.Faults;
+import java.io.IOException;
+
+/**
+ * Frees the log's preallocated space when a store is compacted or closed. Like an idle store, it
+ * rolls to a short segment, and the flush then deletes the oversized one.
+ *
+ * <p>The data is safe whether or not this succeeds, so an I/O error is only logged, and a full disk
+ * is ignored. Thread-safe.
+ */
+final class LogShrinker {
+
+    private final StoreParts parts;
+
+    LogShrinker(StoreParts parts) {
+        this.parts = parts;
+    }
+
+    /** Deletes a long spare file and trims the held ones. The log must already be flushed. */
+    void afterCompaction() {
+        try {
+            parts.environment()
+                    .scheduler()
+                    .call(
+                            "compact",
+                            () -> {
+                                trimIfWritable();
+                                return Boolean.TRUE;
+                            });
+        } catch (Exception e) {
+            throw Faults.rethrow(e);
+        }
+    }
+
+    private synchronized void trimIfWritable() throws Exception {
+        if (parts.health().takesWrites()) {
+            attempt(this::trimFlushed);
+        }
+    }
+
+    /** Waits for {@link #afterCompaction} to end. Called after the store has been marked closed. */
+    synchronized void await() {
+        // acquiring the monitor is the wait
+    }
+
+    /** Call it on an engine thread, after the tasks have stopped and the log is durable. */
+    void atClose() throws Exception {
+        boolean isInMemory = parts.environment().fileSystem() instanceof MemoryFileSystem;
+        if (!isInMemory && !parts.health().isReadOnly()) {
+            attempt(parts.flush()::shrinkAtClose);
+            attempt(this::trimFlushed);
+        }
+    }
+
+    private void trimFlushed() throws IOException {
+        parts.reclaimer().releaseNow();
+        parts.finished().deleteOversizedSpare();
+        new SegmentTrimmer(parts.directory(), parts.finished()).trim();
+    }
+
+    private void attempt(Cleanup.Step step) throws Exception {
+        try {
+            step.run();
+        } catch (IOException | LogKVException e) {
+            if (!(e instanceof LogKVException.OutOfSpace) && !FullDevice.isReasonOf(e)) {
+                parts.events().warn("the log's unused space was not freed: %s", e);
+            }
+        }
+    }
+}
