@@ -19,10 +19,11 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- Its JNI and Unsafe implementations are never loaded. -->
+        <!-- The tests compare the encoder and the decoder with it. -->
         <dependency>
             <groupId>at.yawk.lz4</groupId>
             <artifactId>lz4-java</artifactId>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>

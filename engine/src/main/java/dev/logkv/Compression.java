@@ -11,12 +11,11 @@ public enum Compression {
     NONE(0),
 
     /**
-     * LZ4 compression. Text takes about half the space, and reading a block takes a few
-     * microseconds longer.
+     * LZ4 compression. JSON and similar records take about a quarter of the space, and a get takes
+     * a few microseconds, because it decompresses a small block.
      *
      * <p>Writing or reading such tables needs {@code dev.logkv:logkv-lz4} on the class path or
-     * module path. Recently read blocks are cached off-heap in decompressed form. All stores of the
-     * process share this cache, which usually takes up to 4 MiB and never more than 64 MiB.
+     * module path.
      */
     LZ4(1);
 

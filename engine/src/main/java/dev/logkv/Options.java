@@ -353,9 +353,10 @@ public record Options(
          * stores only a value pointer, so compaction does not copy it. Compaction relocates it only
          * when most of the surrounding data is garbage.
          *
-         * <p>A separated value takes one more access to read, and is never compressed. Once it is
-         * overwritten or deleted, its space is reclaimed later than that of a small value. Changing
-         * this option affects existing values only when compaction moves them.
+         * <p>A separated value takes one more access to read. With {@linkplain #compression
+         * compression}, only values that do not compress are separated. Once it is overwritten or
+         * deleted, its space is reclaimed later than that of a small value. Changing this option
+         * affects existing values only when compaction moves them.
          */
         public Builder valueSeparationBytes(int valueSeparationBytes) {
             this.valueSeparationBytes = valueSeparationBytes;
@@ -364,10 +365,12 @@ public record Options(
 
         /**
          * Sets the block compression for new tables. The default is {@link Compression#NONE}.
-         * Existing tables can be read under any setting.
+         * Existing tables can be read under any setting, and {@link LogKV#compact} converts them to
+         * this one.
          *
-         * <p>Compression saves space, but costs CPU time for each block that is read. Values in the
-         * value log are not compressed; see {@link #valueSeparationBytes}.
+         * <p>Compression saves space, but costs CPU time for each block that is read. Flushes and
+         * compactions do the compressing, so puts do not. Large values that compress move from the
+         * log to the tables, unless key and value exceed 1 MiB.
          */
         public Builder compression(Compression compression) {
             this.compression = compression;

@@ -58,15 +58,15 @@ class Lz4TableTest {
         TableCursor cursor = table.cursor(null, null, false);
         for (int i = 0; i < TRADES; i++) {
             byte[] key = key(i);
-            long place = table.find(KeyHash.of(SEED, 1, key), 1, key, Long.MAX_VALUE);
-            assertThat(table.sequenceAt(place)).isEqualTo(i);
-            assertThat(value(table.read(place, view))).isEqualTo(trade(i));
+            assertThat(table.find(KeyHash.of(SEED, 1, key), 1, key, Long.MAX_VALUE, view))
+                    .isEqualTo(i);
+            assertThat(value(view)).isEqualTo(trade(i));
             assertThat(cursor.next()).isTrue();
             assertThat(value(cursor.operation())).isEqualTo(trade(i));
         }
         assertThat(cursor.next()).isFalse();
         byte[] absent = key(TRADES);
-        assertThat(table.find(KeyHash.of(SEED, 1, absent), 1, absent, Long.MAX_VALUE))
+        assertThat(table.find(KeyHash.of(SEED, 1, absent), 1, absent, Long.MAX_VALUE, view))
                 .isEqualTo(Table.ABSENT);
     }
 
@@ -74,7 +74,7 @@ class Lz4TableTest {
     void block_damaged_isCorruption() throws IOException {
         write(1);
         try (StoreFile file = directory.open(TableFiles.name(1))) {
-            file.write(1_000, MemorySegment.ofArray(new byte[] {1, 2, 3}));
+            file.write(100, MemorySegment.ofArray(new byte[] {1, 2, 3}));
         }
         Table table = Table.open(directory, 1, STORE_ID, arena, null);
         assertThatThrownBy(() -> table.cursor(null, null, false).next())

@@ -86,22 +86,22 @@ final class TableFixture implements AutoCloseable {
     }
 
     static Optional<Entry> find(Table table, BucketKey place, long sequenceMax) {
-        return entry(table, table.find(hash(place), place.bucket(), place.key(), sequenceMax));
+        Operation view = new Operation();
+        return entry(view, table.find(hash(place), place.bucket(), place.key(), sequenceMax, view));
     }
 
     static Optional<Entry> findLast(Table table, BucketKey place, long sequenceMax) {
-        return entry(table, table.findLast(hash(place), place.bucket(), place.key(), sequenceMax));
+        Operation view = new Operation();
+        return entry(
+                view, table.findLast(hash(place), place.bucket(), place.key(), sequenceMax, view));
     }
 
     private static long hash(BucketKey place) {
         return KeyHash.of(HASH_SEED, place.bucket(), place.key());
     }
 
-    private static Optional<Entry> entry(Table table, long found) {
-        return found == Table.ABSENT
-                ? Optional.empty()
-                : Optional.of(
-                        Entry.of(table.read(found, new Operation()), table.sequenceAt(found)));
+    private static Optional<Entry> entry(Operation view, long found) {
+        return found == Table.ABSENT ? Optional.empty() : Optional.of(Entry.of(view, found));
     }
 
     static List<Entry> all(EntryCursor cursor) {

@@ -131,9 +131,10 @@ public final class TableFuzz {
 
     private static void find(Table table, BucketKey place) {
         long hash = KeyHash.of(table.hashSeed(), place.bucket(), place.key());
-        long found = table.find(hash, place.bucket(), place.key(), Long.MAX_VALUE);
+        Operation view = new Operation();
+        long found = table.find(hash, place.bucket(), place.key(), Long.MAX_VALUE, view);
         if (found != Table.ABSENT) {
-            Entry entry = copy(table.read(found, new Operation()), table.sequenceAt(found));
+            Entry entry = copy(view, found);
             require(entry.place().equals(place), "another key");
         }
     }

@@ -111,7 +111,7 @@ class TableMappingTest {
             Operation view = new Operation();
             byte[] key = index.separator(5).key();
             long hash = KeyHash.of(TableFixture.HASH_SEED, 1, key);
-            assertThatThrownBy(() -> table.read(table.find(hash, 1, key, 1), view))
+            assertThatThrownBy(() -> table.find(hash, 1, key, 1, view))
                     .isInstanceOf(Corruption.class)
                     .hasMessageContaining("data block 5");
         }

@@ -2,8 +2,6 @@ package dev.logkv.tests.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.Compression;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.DeleteHeavyOperations;
 import dev.logkv.testkit.DiskEnvironment;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -56,7 +53,7 @@ class StoreModelTest {
     /** The maximum number of runs to shrink a failure. */
     private static final int ATTEMPTS_MAX = 400;
 
-    private static final List<ModelOptions> SETS = ModelOptions.sets(hasLz4());
+    private static final List<ModelOptions> SETS = ModelOptions.sets(true);
 
     @Test
     void randomOperations_underEveryOptionSet_equalTheModelAndEachOther() throws Exception {
@@ -127,12 +124,6 @@ class StoreModelTest {
 
     private static ModelEnvironment newHome(long seed, ModelOptions options) {
         return new SimulatedEnvironment(seed, options.options(), options.shape());
-    }
-
-    /** Returns whether the LZ4 module is available. */
-    private static boolean hasLz4() {
-        return ServiceLoader.load(BlockCompressor.class).stream()
-                .anyMatch(provider -> provider.get().id() == Compression.LZ4.id());
     }
 
     private static AssertionError shrunk(

@@ -337,8 +337,8 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a get does not see range deletions in tables",
                         "read/ReadPath.java",
-                        "table.sequenceAt(place) < covering",
-                        "table.sequenceAt(place) < covering - Long.MAX_VALUE",
+                        "written < covering",
+                        "written < covering - Long.MAX_VALUE",
                         "crash ranges deleted",
                         "model"));
     }
@@ -391,7 +391,7 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a segment is not forced before tables point to it",
                         "tree/FlushTask.java",
-                        "if (source.isDense()) { writePath.forceSealed(segment); }",
+                        "if (flusher.leavesValuesIn(source)) { writePath.forceSealed(segment); }",
                         "",
                         "crash large values",
                         "faults large values"),

@@ -21,6 +21,18 @@ public final class Varlong {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
+    /** Writes a value and returns the index after it. */
+    public static int write(byte[] target, int index, long value) {
+        long rest = value;
+        int at = index;
+        while (rest > 0x7f) {
+            target[at++] = (byte) (rest | 0x80);
+            rest >>>= 7;
+        }
+        target[at++] = (byte) rest;
+        return at;
+    }
+
     /** Writes a value and returns the offset after it. */
     public static long write(MemorySegment target, long offset, long value) {
         long rest = value;

@@ -42,8 +42,7 @@ public final class Flusher {
          */
         private static final double DENSE = 0.6;
 
-        /** Returns whether large values stay in the segment. */
-        public boolean isDense() {
+        boolean isDense() {
             return longBytes >= DENSE * fileBytes;
         }
     }
@@ -53,8 +52,17 @@ public final class Flusher {
     }
 
     /**
-     * Flushes one memtable. If the segment is dense, large values stay in it, and it must be
-     * durable before the edit is installed. Otherwise they are copied to new value segments.
+     * Returns whether large values stay in a segment, which must then be durable before the edit is
+     * installed. With compression they never do: most move to tables, and the few others would keep
+     * the whole file.
+     */
+    public boolean leavesValuesIn(Source source) {
+        return source.isDense() && tools.settings().compressor() == null;
+    }
+
+    /**
+     * Flushes one memtable. Separated values are copied to new value segments, unless it
+     * {@linkplain #leavesValuesIn leaves them} in the log.
      *
      * @param version the store's tables; compactions may have changed them since
      * @param retention an unused retention with the memtable's range tombstones
@@ -129,7 +137,7 @@ public final class Flusher {
                     throw new IllegalStateException("a memtable has a pointer to segment " + id);
                 },
                 _ -> false,
-                source.isDense() ? source.segment() : ValueOutput.NO_SEGMENT);
+                leavesValuesIn(source) ? source.segment() : ValueOutput.NO_SEGMENT);
     }
 
     /** Returns the segments that the new tables point to. */

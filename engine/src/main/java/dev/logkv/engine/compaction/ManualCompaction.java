@@ -19,11 +19,14 @@ import java.util.stream.Collectors;
  * @param runs ids of the runs above the bottom level that contain part of the backlog
  * @param newestTable highest table number in the backlog
  * @param segments ids of the value segments in the backlog
+ * @param recompression the files whose compression must change
  */
-public record ManualCompaction(Set<Long> runs, long newestTable, Set<Long> segments) {
+public record ManualCompaction(
+        Set<Long> runs, long newestTable, Set<Long> segments, Recompression recompression) {
 
     /** The empty backlog, used when no manual compaction is pending. */
-    public static final ManualCompaction NONE = new ManualCompaction(Set.of(), 0, Set.of());
+    public static final ManualCompaction NONE =
+            new ManualCompaction(Set.of(), 0, Set.of(), Recompression.NONE);
 
     public ManualCompaction {
         runs = Set.copyOf(runs);
@@ -42,7 +45,13 @@ public record ManualCompaction(Set<Long> runs, long newestTable, Set<Long> segme
                         .orElse(0),
                 version.segments().stream()
                         .map(SegmentMeta::id)
-                        .collect(Collectors.toUnmodifiableSet()));
+                        .collect(Collectors.toUnmodifiableSet()),
+                Recompression.NONE);
+    }
+
+    /** Returns this backlog with files whose compression must change. */
+    public ManualCompaction with(Recompression files) {
+        return new ManualCompaction(runs, newestTable, segments, files);
     }
 
     /**
@@ -74,6 +83,6 @@ public record ManualCompaction(Set<Long> runs, long newestTable, Set<Long> segme
         }
         long newest =
                 outcome.tables().stream().mapToLong(TableMeta::number).max().orElse(newestTable);
-        return new ManualCompaction(more, Math.max(newestTable, newest), segments);
+        return new ManualCompaction(more, Math.max(newestTable, newest), segments, recompression);
     }
 }

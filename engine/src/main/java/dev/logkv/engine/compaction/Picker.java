@@ -118,7 +118,8 @@ public final class Picker {
                                                 GarbageEstimate.removable(table, version, input)
                                                         > 0))
                 && Collections.disjoint(
-                        Relocation.due(version, input.backlog()), input.backlog().segments());
+                        Relocation.due(version, input.backlog()), input.backlog().segments())
+                && (bottom == null || recompress(version, bottom, input) instanceof Plan.Nothing);
     }
 
     /** Returns whether a table belongs to the backlog. */
@@ -376,8 +377,9 @@ public final class Picker {
     }
 
     /**
-     * Chooses a bottom-level table to rewrite: the one with the most garbage, or else the one with
-     * the most value bytes in segments that are due for relocation.
+     * Chooses a bottom-level table to rewrite: the one with the most garbage, one whose compression
+     * must change, or else the one with the most value bytes in segments that are due for
+     * relocation.
      *
      * @param spaceIsAwaited whether a round is blocked by lack of disk space
      */
@@ -387,7 +389,17 @@ public final class Picker {
             return new Plan.Nothing();
         }
         Plan wasteful = rewriteWasteful(version, bottom, input, spaceIsAwaited);
-        return wasteful instanceof Plan.Nothing ? relocate(version, bottom, input) : wasteful;
+        Plan plan =
+                wasteful instanceof Plan.Nothing ? recompress(version, bottom, input) : wasteful;
+        return plan instanceof Plan.Nothing ? relocate(version, bottom, input) : plan;
+    }
+
+    private Plan recompress(Version version, Run bottom, PickerInput input) {
+        Recompression files = input.backlog().recompression();
+        Set<Long> leaving = Relocation.within(input.freeBytes(), version, files.segments());
+        return files.next(bottom, leaving)
+                .map(table -> rewrite(bottom, table, leaving, input))
+                .orElse(new Plan.Nothing());
     }
 
     private Plan relocate(Version version, Run bottom, PickerInput input) {

@@ -72,12 +72,13 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 key,
                 false,
                 table -> {
-                    long place = find(table, key, Long.MAX_VALUE);
+                    Operation operation = new Operation();
+                    long written = find(table, key, Long.MAX_VALUE, operation);
                     long covering = covering(table, key, Long.MAX_VALUE);
-                    if (place != Table.ABSENT && table.sequenceAt(place) >= covering) {
-                        found.add(table.read(place, new Operation()));
+                    if (written != Table.ABSENT && written >= covering) {
+                        found.add(operation);
                     }
-                    return place != Table.ABSENT || covering != RangeDeletions.NOT_COVERED;
+                    return written != Table.ABSENT || covering != RangeDeletions.NOT_COVERED;
                 });
         return found.stream().findFirst();
     }
@@ -112,15 +113,15 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
     }
 
     private static boolean contains(Table table, BucketKey key, long snapshot) {
-        return find(table, key, snapshot) != Table.ABSENT;
+        return find(table, key, snapshot, new Operation()) != Table.ABSENT;
     }
 
     private static long covering(Table table, BucketKey key, long snapshot) {
         return table.rangeDeletions().covering(key.bucket(), key.key(), snapshot);
     }
 
-    private static long find(Table table, BucketKey key, long snapshot) {
+    private static long find(Table table, BucketKey key, long snapshot, Operation view) {
         long hash = KeyHash.of(table.hashSeed(), key.bucket(), key.key());
-        return table.find(hash, key.bucket(), key.key(), snapshot);
+        return table.find(hash, key.bucket(), key.key(), snapshot, view);
     }
 }

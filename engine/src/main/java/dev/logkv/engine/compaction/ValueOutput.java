@@ -8,6 +8,7 @@ import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.log.values.ValueSegmentWriter;
+import dev.logkv.engine.table.CompressionTrial;
 import dev.logkv.engine.table.TableWriter;
 import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Performs key-value separation for a flush or compaction. Small values are stored inline in the
- * table. For a large value the table gets a pointer, and the value either stays in its segment or
- * is copied to a new value segment, in key order. Closing before {@link #finish} deletes the new
- * segments. Not thread-safe.
+ * table, as are those that its compressor shrinks. For any other value the table gets a pointer,
+ * and the value either stays in its segment or is copied to a new value segment, in key order.
+ * Closing before {@link #finish} deletes the new segments. Not thread-safe.
  */
 public final class ValueOutput implements AutoCloseable {
 
@@ -30,6 +31,7 @@ public final class ValueOutput implements AutoCloseable {
     public static final long NO_SEGMENT = 0;
 
     private final TreeTools tools;
+    private final CompressionTrial trial;
     private final long nowMillis;
     private final LongFunction<ValueSegment> segments;
     private final LongPredicate leaving;
@@ -53,6 +55,7 @@ public final class ValueOutput implements AutoCloseable {
             LongPredicate leaving,
             long logSegment) {
         this.tools = tools;
+        this.trial = new CompressionTrial(tools.settings());
         this.nowMillis = nowMillis;
         this.segments = segments;
         this.leaving = leaving;
@@ -63,7 +66,7 @@ public final class ValueOutput implements AutoCloseable {
     void add(TableWriter table, Operation operation, long sequence) throws IOException {
         if (operation.isSeparated()) {
             addSeparated(table, operation, sequence);
-        } else if (!isLong(operation)) {
+        } else if (!isSeparable(operation, operation.bytes(), operation.valueOffset())) {
             table.add(operation, sequence);
         } else {
             MemorySegment bytes = operation.bytes();
@@ -77,9 +80,13 @@ public final class ValueOutput implements AutoCloseable {
         }
     }
 
-    private boolean isLong(Operation operation) {
+    /**
+     * Returns whether the value of an operation, which is at an offset, belongs in the value log.
+     */
+    private boolean isSeparable(Operation operation, MemorySegment bytes, long offset) {
         return operation.valueBytes() >= tools.values().separatedFrom()
-                && OperationKind.isPut(operation.kind());
+                && OperationKind.isPut(operation.kind())
+                && !trial.shrinksInTable(operation, bytes, offset);
     }
 
     private void addSeparated(TableWriter table, Operation operation, long sequence)
@@ -93,7 +100,7 @@ public final class ValueOutput implements AutoCloseable {
         }
         ValueSegment segment = segments.apply(id);
         long offset = segment.offsetForCopy(operation);
-        if (isLong(operation)) {
+        if (isSeparable(operation, segment.bytes(), offset)) {
             int checksum = ValuePointer.checksum(bytes, pointer);
             move(table, operation, sequence, segment.bytes(), offset, checksum);
         } else {

@@ -119,8 +119,8 @@ public final class ConflictChecker {
             return false;
         }
         long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
-        long place = table.find(hash, key.bucket(), key.key(), ReadPath.LATEST);
-        return (place != Table.ABSENT && table.sequenceAt(place) > since)
+        long written = table.find(hash, key.bucket(), key.key(), ReadPath.LATEST, new Operation());
+        return (written != Table.ABSENT && written > since)
                 || (table.hasRangeDeletions()
                         && table.rangeDeletions().covering(key.bucket(), key.key(), ReadPath.LATEST)
                                 > Math.max(since, RangeDeletions.NOT_COVERED));

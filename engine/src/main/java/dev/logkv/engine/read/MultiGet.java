@@ -94,8 +94,10 @@ final class MultiGet {
         if (table == null) {
             return null;
         }
-        long place = table.findAt(places[number], bucket, key, sequence);
-        return place == Table.ABSENT ? null : table.read(place, new Operation());
+        Operation found = new Operation();
+        return table.findAt(places[number], bucket, key, sequence, found) == Table.ABSENT
+                ? null
+                : found;
     }
 
     /**

@@ -359,6 +359,7 @@ public final class ReadPath {
             View view, long hash, int bucket, byte[] key, long sequence) {
         long prefix = Keys.prefix(key);
         TableRun[] runs = view.runs;
+        Operation found = new Operation();
         for (TableRun run : runs) {
             Table table = run.tableFor(bucket, key, prefix);
             if (table == null) {
@@ -369,15 +370,13 @@ public final class ReadPath {
                         table.hasRangeDeletions()
                                 ? table.rangeDeletions().covering(bucket, key, sequence)
                                 : RangeDeletions.NOT_COVERED;
-                long place =
+                long written =
                         run == runs[runs.length - 1]
-                                ? table.findLast(hash, bucket, key, sequence)
-                                : table.find(hash, bucket, key, sequence);
-                if (place != Table.ABSENT) {
-                    boolean covered =
-                            covering != RangeDeletions.NOT_COVERED
-                                    && table.sequenceAt(place) < covering;
-                    return covered ? null : table.read(place, new Operation());
+                                ? table.findLast(hash, bucket, key, sequence, found)
+                                : table.find(hash, bucket, key, sequence, found);
+                if (written != Table.ABSENT) {
+                    boolean covered = covering != RangeDeletions.NOT_COVERED && written < covering;
+                    return covered ? null : found;
                 }
                 if (covering != RangeDeletions.NOT_COVERED) {
                     return null;

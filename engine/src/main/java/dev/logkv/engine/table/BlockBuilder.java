@@ -4,37 +4,29 @@ import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.fs.FileOutput;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the data blocks of a table. A block is built in the output's buffer, and can be compressed
- * in place if it is still entirely in that buffer when it ends. Not thread-safe.
+ * Writes the data blocks of a table. A block is built in the output's buffer, and compressed in
+ * place when it ends. Not thread-safe.
  */
 final class BlockBuilder implements AutoCloseable {
 
-    /**
-     * Compression must save at least a block's size divided by this, or the block is stored
-     * uncompressed.
-     */
-    private static final int GAIN_MIN = 8;
-
     private final FileOutput output;
     private final IndexBuilder index;
-    private final @Nullable BlockCompressor compressor;
+    private final @Nullable BlockPacker packer;
+    private final byte compression;
     private final int blockBytes;
     private final GrowingMemory offsets = new GrowingMemory(16 << 10);
 
     private int entries;
-    private byte[] plain = {};
-    private byte[] compressed = {};
-    private boolean anyCompressed;
 
     BlockBuilder(FileOutput output, IndexBuilder index, TableSettings settings) {
         this.output = output;
         this.index = index;
-        this.compressor = settings.compressor();
+        BlockCompressor compressor = settings.compressor();
+        this.packer = compressor == null ? null : new BlockPacker(compressor);
+        this.compression = settings.compression();
         this.blockBytes = settings.blockBytes();
     }
 
@@ -46,10 +38,15 @@ final class BlockBuilder implements AutoCloseable {
         return entries == 0 || output.sectionBytes() + entryBytes > blockBytes;
     }
 
-    /** Starts a block, which must already have been added to the index. */
-    void start() throws IOException {
-        if (compressor != null) {
-            output.reserve(IndexLayout.COMPRESSED_BYTES_MAX);
+    /**
+     * Starts a block, which must already have been added to the index.
+     *
+     * @param entryBytes the length of its first entry
+     */
+    void start(long entryBytes) throws IOException {
+        if (packer != null) { // keep the block and its offsets in the buffer
+            long most = Math.max(entryBytes + EntryLayout.OFFSET_BYTES, 2L * blockBytes);
+            output.reserve((int) Math.min(most, IndexLayout.COMPRESSED_BYTES_MAX));
         }
         output.startSection();
     }
@@ -71,42 +68,29 @@ final class BlockBuilder implements AutoCloseable {
         output.append(offsets.bytes(), 0, offsets.size());
         long dataBytes = output.sectionBytes();
         long offset = output.position() - dataBytes;
-        byte compression = compress((int) dataBytes);
+        boolean isCompressed = compress(dataBytes);
         index.endBlock(
                 offset,
                 (int) output.sectionBytes(),
                 (int) dataBytes,
                 output.checksum(),
                 entries,
-                compression);
+                isCompressed ? compression : 0);
         offsets.clear();
         entries = 0;
     }
 
-    private byte compress(int dataBytes) {
-        long at = output.sectionInBuffer();
-        if (compressor == null || at < 0 || dataBytes > IndexLayout.COMPRESSED_BYTES_MAX) {
-            return 0;
+    private boolean compress(long dataBytes) {
+        if (packer == null || dataBytes > IndexLayout.COMPRESSED_BYTES_MAX) {
+            return false;
         }
-        if (plain.length < dataBytes) {
-            plain = new byte[dataBytes];
-            compressed = new byte[dataBytes];
+        int stored =
+                packer.compress(
+                        output.buffer(), output.sectionInBuffer(), (int) dataBytes, entries);
+        if (stored >= 0) {
+            output.shortenSection(stored);
         }
-        MemorySegment buffer = output.buffer();
-        MemorySegment.copy(buffer, ValueLayout.JAVA_BYTE, at, plain, 0, dataBytes);
-        int stored = compressor.compress(plain, dataBytes, compressed);
-        if (stored < 0 || stored > dataBytes - dataBytes / GAIN_MIN) {
-            return 0;
-        }
-        MemorySegment.copy(compressed, 0, buffer, ValueLayout.JAVA_BYTE, at, stored);
-        output.shortenSection(stored);
-        anyCompressed = true;
-        return compressor.id();
-    }
-
-    /** Returns the id of the compressor, or 0 if no block was compressed. */
-    byte compression() {
-        return anyCompressed && compressor != null ? compressor.id() : 0;
+        return stored >= 0;
     }
 
     @Override

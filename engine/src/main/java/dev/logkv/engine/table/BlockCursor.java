@@ -56,9 +56,8 @@ final class BlockCursor {
         if (contents.isMemoryScarce()) {
             contents.blocks().verifyTrusted(block);
         }
-        long base = contents.blocks().base(block);
-        bytes = contents.bytes(block, base);
-        start = TableContents.start(base);
+        bytes = contents.blocks().read(block);
+        start = contents.blocks().start(block);
         offsets = start + contents.index().entriesEnd(block);
         entries = contents.index().entries(block);
         next = start;
@@ -123,21 +122,27 @@ final class BlockCursor {
         return Varlong.read(bytes, entry);
     }
 
+    /** Returns the offset of the current entry within its block. */
+    int offset() {
+        return (int) (entry - start);
+    }
+
+    /** Returns the length of the current entry. */
+    long entryBytes() {
+        return operation.end() - entry;
+    }
+
     /** Returns the offset of an entry within the current block. */
-    int offset(int number) {
+    private int offset(int number) {
         return bytes.get(Layouts.U16, offsets + (long) number * EntryLayout.OFFSET_BYTES) & 0xffff;
     }
 
     /**
-     * Returns the index of the block's first entry at or after a key.
+     * Returns the index of the first entry at or after a key, within a range of indexes.
      *
      * <p>This is an 8-ary search. It compares more keys than a binary search, but takes a third as
      * many steps, and the cache misses within a step overlap.
      */
-    int firstAtOrAfter(BucketKey place) {
-        return firstAtOrAfter(place, 0, entries);
-    }
-
     private int firstAtOrAfter(BucketKey place, int first, int end) {
         int from = first;
         int to = end;

@@ -99,7 +99,8 @@ final class BlockIndex {
                 && dataBytes(block) > 0
                 && (compression(block) == 0
                         ? dataBytes(block) == storedBytes(block)
-                        : dataBytes(block) <= IndexLayout.COMPRESSED_BYTES_MAX)
+                        : Math.max(dataBytes(block), storedBytes(block))
+                                <= IndexLayout.COMPRESSED_BYTES_MAX)
                 && entries(block) > 0
                 && entriesEnd(block) > 0;
     }

@@ -1,5 +1,8 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.BlockCompressor;
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.BucketKey;
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * block starts after the header and each later one starts where the previous one ends. The
  * descriptors contain the blocks' checksums. If the file is truncated before the last descriptor
  * and the manifest gives the entry count, the remaining blocks are found by parsing their entries
- * and matching them against the offset array at the end of each block. No checksum confirms the
- * keys and values of such blocks.
+ * and matching them against the offset array at the end of each block, or by decompressing them if
+ * they are packed. No checksum confirms the keys and values of such blocks.
  */
 final class BlockSearch {
 
@@ -37,6 +40,10 @@ final class BlockSearch {
 
     private final MemorySegment file;
     private final String name;
+
+    /** The compressor of packed blocks, or null if the table has none. */
+    private final @Nullable BlockCompressor compressor;
+
     private final @Nullable TableProperties known;
     private final Consumer<Loss> losses;
 
@@ -73,6 +80,7 @@ final class BlockSearch {
         this.name = name;
         this.known = known;
         this.losses = losses;
+        this.compressor = Compressors.forReading(compressionOfHeader(), name);
     }
 
     /** Returns an index of the blocks, or null if none were found. */
@@ -234,6 +242,43 @@ final class BlockSearch {
 
     /** Parses the block that starts at an offset; returns null if there is no valid block. */
     private @Nullable Block walk(long start) {
+        Block plain = walkPlain(start);
+        return plain != null ? plain : walkPacked(start);
+    }
+
+    private byte compressionOfHeader() {
+        return (byte) Math.max(0, file.get(Layouts.U8, TableHeader.COMPRESSION));
+    }
+
+    private @Nullable Block walkPacked(long start) {
+        if (compressor == null || start > file.byteSize()) {
+            return null;
+        }
+        long left = file.byteSize() - start;
+        byte[] header = Bytes.copy(file, start, (int) Math.min(left, PackedBlock.HEADER_BYTES_MAX));
+        int storedBytes = PackedBlock.storedBytes(header);
+        if (storedBytes < 0 || storedBytes > left) {
+            return null;
+        }
+        byte[] stored = Bytes.copy(file, start, storedBytes);
+        int checksum = StoredChecksum.of(stored);
+        try {
+            PackedBlock.Size size = new PackedBlock(stored, compressor).size();
+            return size.entries() == 0
+                    ? null
+                    : new Block(
+                            start,
+                            storedBytes,
+                            size.dataBytes(),
+                            checksum,
+                            size.entries(),
+                            compressor.id());
+        } catch (RuntimeException malformed) {
+            return null;
+        }
+    }
+
+    private @Nullable Block walkPlain(long start) {
         List<Integer> offsets = new ArrayList<>();
         long at = start;
         while (at <= file.byteSize() - EntryLayout.OFFSET_BYTES) {
@@ -317,6 +362,19 @@ final class BlockSearch {
                                 List.of());
         long indexBytes = (long) blocks * INDEX_BYTES_OF_BLOCK;
         return new TableFooter(
-                properties, 0, 0, blocks, compression, indexOffset, 0, indexBytes, 0, 0, 0, 0, 0);
+                Envelope.version(file),
+                properties,
+                0,
+                0,
+                blocks,
+                compression == 0 ? compressionOfHeader() : compression,
+                indexOffset,
+                0,
+                indexBytes,
+                0,
+                0,
+                0,
+                0,
+                0);
     }
 }

@@ -2,52 +2,43 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
+import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.fs.ColdPages;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data blocks of an open table. A block is verified on first use, and decompressed when it is
- * read. Thread-safe.
+ * The data blocks of an open table. Thread-safe.
  *
- * <p>A verified block matches its checksum and is exactly filled by complete entries. A reader
- * therefore never reads outside the block, even in a maliciously crafted file.
+ * <p>An uncompressed block is verified on first use, and then read directly from the mapping. A
+ * verified block matches its checksum and is exactly filled by complete entries. A reader therefore
+ * never reads outside the block, even in a maliciously crafted file.
  *
- * <p>Uncompressed blocks are read directly from the mapping. For a verified block, {@link #base} is
- * one load from an array that is filled without a lock. The race is benign: two threads verify the
- * block and store the same value.
- *
- * <p>Compressed blocks are decompressed into garbage-collected memory, so they stay readable as
- * long as a reader refers to them. {@link InflatedBlocks} caches the most recent ones.
+ * <p>A compressed block is copied, checksummed and decompressed for each read. The result is on the
+ * heap, so it stays readable as long as a reader refers to it.
  */
 final class Blocks {
-
-    /** What {@link #base} returns for a compressed block, which is read with {@link #inflated}. */
-    static final long COMPRESSED = -1;
+    private static final byte UNTOUCHED = 0;
+    private static final byte TRUSTED = 1;
+    private static final byte VERIFIED = 2;
 
     private final MemorySegment file;
     private final BlockIndex index;
     private final String name;
     private final @Nullable BlockCompressor compressor;
+    private final boolean arePacked;
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
-    /** The result of {@link #base} for each block; 0 until the block is first used. */
-    private final long[] bases;
-
-    /** Whether each block has been verified. A block that is in use but not verified is trusted. */
-    private final boolean[] verified;
-
-    /** Identifies this table in {@link InflatedBlocks}. */
-    private final Object id = new Object();
+    /** The state of each block. Races are benign: two threads verify the same block. */
+    private final byte[] states;
 
     /**
+     * @param arePacked whether the compressed blocks are {@link PackedBlock}s
      * @param trusted whether a block may be used without verification; evaluated on its first use
      * @param cold loads a block into the page cache before it is verified
      */
@@ -56,73 +47,85 @@ final class Blocks {
             BlockIndex index,
             String name,
             @Nullable BlockCompressor compressor,
+            boolean arePacked,
             BooleanSupplier trusted,
             ColdPages cold) {
         this.file = file;
         this.index = index;
         this.name = name;
         this.compressor = compressor;
+        this.arePacked = arePacked;
         this.trusted = trusted;
         this.cold = cold;
-        this.bases = new long[index.blocks()];
-        this.verified = new boolean[index.blocks()];
+        this.states = new byte[index.blocks()];
     }
 
     /**
-     * Returns the file offset of a block, or {@link #COMPRESSED}.
+     * Returns the memory that has a block in the {@linkplain EntryLayout plain layout}, at {@link
+     * #start}.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
-    long base(int block) {
-        long base = bases[block];
-        return base != 0 ? base : firstTouch(block);
+    MemorySegment read(int block) {
+        touch(block);
+        return isCompressed(block) ? decompressed(block) : file;
     }
 
-    /** Like {@link #base}, but returns 0 if the block has not been used yet. */
-    long knownBase(int block) {
-        return block < bases.length ? bases[block] : 0;
+    /** Returns the offset of a block in the result of {@link #read}. */
+    long start(int block) {
+        return isCompressed(block) ? 0 : index.offset(block);
     }
 
-    private long firstTouch(int block) {
-        if (!trusted.getAsBoolean()) {
+    private boolean isCompressed(int block) {
+        return index.compression(block) != 0;
+    }
+
+    /** Returns whether {@link #search} can read a block. */
+    boolean isPacked(int block) {
+        return arePacked && isCompressed(block);
+    }
+
+    private void touch(int block) {
+        if (states[block] != UNTOUCHED) {
+            return;
+        }
+        boolean isTrusted = trusted.getAsBoolean();
+        if (!isTrusted) {
             cold.loadFirst(index.offset(block), index.storedBytes(block));
         }
-        long base = COMPRESSED;
-        if (index.compression(block) == 0) {
-            base = index.offset(block);
-            if (!trusted.getAsBoolean()) {
-                verify(block, base);
-            }
+        if (isTrusted || isCompressed(block)) {
+            MappedReads.settle(); // the index is read through the mapping too
+            states[block] = TRUSTED;
+        } else {
+            verify(block);
         }
-        MappedReads.settle(); // the index is read through the mapping too
-        bases[block] = base;
-        return base;
     }
 
     /**
-     * Verifies a block even if it has been trusted so far, unless it is already verified.
+     * Verifies an uncompressed block even if it has been trusted so far, unless it is already
+     * verified.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void verifyTrusted(int block) {
-        long base = base(block);
-        if (base != COMPRESSED && !verified[block]) {
-            verify(block, base);
+        touch(block);
+        if (states[block] != VERIFIED && !isCompressed(block)) {
+            verify(block);
         }
     }
 
     /**
-     * Verifies a block's checksum even if the block is trusted or was verified earlier.
+     * Verifies an uncompressed block's checksum even if the block is trusted or was verified
+     * earlier.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkAgain(int block) {
-        boolean wasVerified = verified[block];
-        long base = base(block);
-        boolean isJustVerified = !wasVerified && verified[block];
-        if (base != COMPRESSED && !isJustVerified) {
+        boolean wasVerified = states[block] == VERIFIED;
+        touch(block);
+        boolean isJustVerified = !wasVerified && states[block] == VERIFIED;
+        if (!isJustVerified && !isCompressed(block)) {
             checkStored(block);
-            MappedReads.settle();
         }
     }
 
@@ -141,54 +144,82 @@ final class Blocks {
                 part(block));
     }
 
-    private void verify(int block, long base) {
+    private void verify(int block) {
         checkStored(block);
-        EntryLayout.check(file, base, index, block, name);
-        MappedReads.settle();
-        verified[block] = true;
+        checkEntries(block, file);
     }
 
-    /**
-     * Returns the decompressed data of a compressed block.
-     *
-     * @throws LogKVException.Corruption if the block is corrupt
-     */
-    MemorySegment inflated(int block) {
-        MemorySegment last = InflatedBlocks.SHARED.get(id, block);
-        if (last != null) {
-            file.get(Layouts.U8, 0); // throws if the table is closed, like every other read
-            return last;
+    private void checkEntries(int block, MemorySegment bytes) {
+        EntryLayout.check(bytes, start(block), index, block, name);
+        MappedReads.settle();
+        states[block] = VERIFIED;
+    }
+
+    /** See {@link BlockLookup#search}; for a packed block. */
+    long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        touch(block);
+        BlockCompressor algorithm = compressorOf(block);
+        byte[] stored = stored(block);
+        try {
+            return new PackedBlock(stored, algorithm).search(bucket, key, sequenceMax, view);
+        } catch (RuntimeException e) {
+            throw malformed(block, e);
         }
-        MemorySegment bytes = inflate(block);
-        InflatedBlocks.SHARED.put(id, block, bytes);
+    }
+
+    private MemorySegment decompressed(int block) {
+        BlockCompressor algorithm = compressorOf(block);
+        int entries = index.entries(block);
+        int dataBytes = index.dataBytes(block);
+        byte[] stored = stored(block);
+        byte[] plain;
+        try {
+            if (arePacked) {
+                plain = new PackedBlock(stored, algorithm).unpack(entries, dataBytes);
+            } else {
+                plain = new byte[dataBytes];
+                algorithm.decompress(stored, stored.length, plain, dataBytes);
+            }
+        } catch (RuntimeException e) {
+            throw malformed(block, e);
+        }
+        MemorySegment bytes = MemorySegment.ofArray(plain).asReadOnly();
+        if (states[block] != VERIFIED && !trusted.getAsBoolean()) {
+            checkEntries(block, bytes);
+        }
         return bytes;
     }
 
-    private MemorySegment inflate(int block) {
-        byte[] stored = new byte[index.storedBytes(block)];
+    /** Returns a copy of a block's stored bytes that matches its checksum. */
+    private byte[] stored(int block) {
         long offset = index.offset(block);
-        MemorySegment.copy(file, ValueLayout.JAVA_BYTE, offset, stored, 0, stored.length);
+        int length = index.storedBytes(block);
+        int expected = index.checksum(block);
+        MappedReads.settle();
+        byte[] stored = Bytes.copy(file, offset, length);
         MappedReads.settle();
         int actual = StoredChecksum.of(stored);
-        if (actual != index.checksum(block)) {
-            throw StoredChecksum.mismatch(name, offset, part(block), index.checksum(block), actual);
+        if (actual != expected) {
+            throw StoredChecksum.mismatch(name, offset, part(block), expected, actual);
         }
+        return stored;
+    }
+
+    private BlockCompressor compressorOf(int block) {
         byte id = index.compression(block);
         if (compressor == null || compressor.id() != id) {
-            throw new LogKVException.Corruption(
-                    name, offset, part(block) + " needs compressor " + id);
+            throw corruption(block, "needs compressor " + id);
         }
-        byte[] data = new byte[index.dataBytes(block)];
-        try {
-            compressor.decompress(stored, stored.length, data, data.length);
-        } catch (RuntimeException e) {
-            throw new LogKVException.Corruption(
-                    name, offset, part(block) + " cannot be decompressed: " + e);
-        }
-        MemorySegment bytes = Arena.ofAuto().allocate(data.length);
-        MemorySegment.copy(data, 0, bytes, ValueLayout.JAVA_BYTE, 0, data.length);
-        EntryLayout.check(bytes, 0, index, block, name);
-        return bytes.asReadOnly();
+        return compressor;
+    }
+
+    private LogKVException.Corruption malformed(int block, RuntimeException cause) {
+        return corruption(block, "cannot be decompressed: " + cause);
+    }
+
+    private LogKVException.Corruption corruption(int block, String problem) {
+        return new LogKVException.Corruption(
+                name, index.offset(block), part(block) + " " + problem);
     }
 
     private static String part(int block) {

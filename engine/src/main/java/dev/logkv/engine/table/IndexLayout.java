@@ -34,9 +34,9 @@ final class IndexLayout {
 
     /**
      * Maximum size of a block that is compressed, in bytes; larger blocks consist of one large
-     * entry. On disk: never change. It also limits the allocation that a corrupt length can cause.
+     * entry. On disk: never lower. It also limits the allocation that a corrupt length can cause.
      */
-    static final int COMPRESSED_BYTES_MAX = 256 << 10;
+    static final int COMPRESSED_BYTES_MAX = 1 << 20;
 
     private static final int BUCKET = 8;
     private static final int KEY_BYTES = 12;

@@ -1,12 +1,12 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.fs.ColdPages;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 
 /**
  * The locator of an open table: the hash index that maps a key to its newest entry and also acts as
@@ -22,6 +22,7 @@ final class Locator {
     private final MemorySegment file;
     private final long offset;
     private final long lines;
+    private final LocatorLayout layout;
     private final BlockIndex index;
     private final String name;
     private final BooleanSupplier trusted;
@@ -44,6 +45,7 @@ final class Locator {
         this.file = file;
         this.offset = footer.locatorOffset();
         this.lines = footer.locatorLines();
+        this.layout = LocatorLayout.of(footer.version(), footer.blocks());
         this.index = index;
         this.name = name;
         this.trusted = trusted;
@@ -53,6 +55,15 @@ final class Locator {
 
     long lines() {
         return lines;
+    }
+
+    LocatorLayout layout() {
+        return layout;
+    }
+
+    /** Returns the mapping of the table. */
+    MemorySegment file() {
+        return file;
     }
 
     /**
@@ -94,13 +105,34 @@ final class Locator {
         return Math.min(LocatorLayout.PAGE_BYTES, lines * LocatorLayout.LINE_BYTES - from);
     }
 
-    /** Returns the next line, wrapping around after the last. */
-    long next(long line) {
-        return line + 1 == lines ? 0 : line + 1;
+    /**
+     * Returns the line after one that has overflowed, wrapping around after the last.
+     *
+     * @param home the line at which probing started
+     */
+    long next(long line, long home) {
+        long next = line + 1 == lines ? 0 : line + 1;
+        if (next == home) {
+            throw misled("has an overflow chain that never ends");
+        }
+        return next;
     }
 
-    long slot(long lineOffset, int slot) {
-        return file.get(Layouts.U64, lineOffset + (long) slot * LocatorLayout.SLOT_BYTES);
+    /** Returns the error for a locator that matches its checksums, but is invalid. */
+    LogKVException.Corruption misled(String problem) {
+        return new LogKVException.Corruption(name, offset, "the locator " + problem);
+    }
+
+    /** Returns all slots that are in use; see {@link LocatorLayout#read}. */
+    LongStream slots() {
+        int perLine = LocatorLayout.LINE_BYTES / layout.slotBytes();
+        return LongStream.range(0, lines * perLine)
+                .map(
+                        i ->
+                                layout.read(
+                                        file,
+                                        lineOffset(i / perLine) + i % perLine * layout.slotBytes()))
+                .filter(slot -> slot != 0);
     }
 
     private void touch(int page) {

@@ -54,8 +54,8 @@ final class LocatorBuilder implements AutoCloseable {
     }
 
     /** Returns the size that the locator will have, in bytes. */
-    long bytes() {
-        return LocatorLayout.lines(keys()) * LocatorLayout.LINE_BYTES;
+    long bytes(LocatorLayout layout) {
+        return layout.lines(keys) * LocatorLayout.LINE_BYTES;
     }
 
     /**
@@ -63,8 +63,8 @@ final class LocatorBuilder implements AutoCloseable {
      *
      * @param target zeroed memory of {@link #bytes} bytes
      */
-    void build(MemorySegment target) {
-        long lines = LocatorLayout.lines(keys());
+    void build(MemorySegment target, LocatorLayout layout) {
+        long lines = layout.lines(keys);
         for (MemorySegment from : chunks) {
             long end = from == chunk ? filled : from.byteSize();
             for (long at = 0; at < end; ) {
@@ -72,7 +72,7 @@ final class LocatorBuilder implements AutoCloseable {
                 touch(target, lines, from, at, next);
                 for (; at < next; at += KEY_BYTES) {
                     long hash = from.get(Layouts.U64, at);
-                    enter(target, lines, hash, from.get(Layouts.U64, at + Long.BYTES));
+                    enter(target, layout, lines, hash, from.get(Layouts.U64, at + Long.BYTES));
                 }
             }
         }
@@ -93,21 +93,21 @@ final class LocatorBuilder implements AutoCloseable {
         arena.close();
     }
 
-    private static void enter(MemorySegment target, long lines, long hash, long place) {
-        long slot = LocatorLayout.slot(LocatorLayout.tag(hash), place);
+    private static void enter(
+            MemorySegment target, LocatorLayout layout, long lines, long hash, long place) {
         long line = LocatorLayout.home(hash, lines);
         while (true) {
             long at = line * LocatorLayout.LINE_BYTES;
-            long last = at + LocatorLayout.LINE_BYTES - LocatorLayout.SLOT_BYTES;
-            while (at < last && target.get(Layouts.U64, at) != 0) {
-                at += LocatorLayout.SLOT_BYTES;
+            long last = at + LocatorLayout.LINE_BYTES - layout.slotBytes();
+            while (at < last && layout.read(target, at) != 0) {
+                at += layout.slotBytes();
             }
-            long present = target.get(Layouts.U64, at);
+            long present = layout.read(target, at);
             if (present == 0) {
-                target.set(Layouts.U64, at, slot);
+                layout.write(target, at, layout.slot(hash, place));
                 return;
             }
-            target.set(Layouts.U64, at, present | LocatorLayout.OVERFLOW);
+            layout.write(target, at, layout.withOverflow(present));
             line = line + 1 == lines ? 0 : line + 1;
         }
     }

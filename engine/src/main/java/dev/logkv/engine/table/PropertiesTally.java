@@ -42,6 +42,10 @@ final class PropertiesTally {
         see(sequence);
     }
 
+    long dataBytes() {
+        return dataBytes;
+    }
+
     /** Counts an operation whose value is stored in a value segment. */
     void addReference(long segment, long bytes) {
         references.add(segment, bytes);

@@ -58,7 +58,7 @@ public final class Table {
     private volatile boolean fresh;
 
     // Created on first use. The race is benign: two threads may each create an instance.
-    private volatile @Nullable TableContents contents;
+    private volatile @Nullable PointLookup lookup;
     private volatile @Nullable RangeDeletions deletions;
 
     private Table(
@@ -191,6 +191,12 @@ public final class Table {
         return footer.properties();
     }
 
+    /** Returns whether the table has the format and the compression that some settings produce. */
+    public boolean isWrittenWith(TableSettings settings) {
+        return footer.version() == settings.version()
+                && footer.compression() == settings.compression();
+    }
+
     /**
      * Returns the seed of {@link dev.logkv.engine.codec.KeyHash} for the hashes that {@link #find}
      * takes.
@@ -201,14 +207,15 @@ public final class Table {
 
     /**
      * Finds the newest operation on a key that is visible to a reader. Ignores range deletions.
-     * Allocates nothing, unless the block is compressed or memory is scarce.
+     * Allocates nothing, unless the table is compressed or memory is scarce.
      *
      * @param hash the hash of the bucket and the key
      * @param sequenceMax the newest sequence number visible to the reader
-     * @return an entry address for {@link #read} and {@link #sequenceAt}, or {@link #ABSENT}
+     * @param view is positioned at the operation, if there is one
+     * @return the operation's sequence number, or {@link #ABSENT}
      */
-    public long find(long hash, int bucket, byte[] key, long sequenceMax) {
-        return contents().find(hash, bucket, key, sequenceMax);
+    public long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        return lookup().find(hash, bucket, key, sequenceMax, view);
     }
 
     /**
@@ -220,17 +227,17 @@ public final class Table {
      * stay in memory. So while most recent lookups have found their key, and the fences identify
      * the key's block, this method bypasses the locator and reads only that block.
      */
-    public long findLast(long hash, int bucket, byte[] key, long sequenceMax) {
-        return contents().findLast(hash, bucket, key, sequenceMax);
+    public long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        return lookup().findLast(hash, bucket, key, sequenceMax, view);
     }
 
     /**
      * Returns the offset in {@link #bytes} of the first locator line that a lookup reads, for
-     * prefetching. Returns {@link #ABSENT} if that line must be loaded or verified first. Does not
-     * read the line.
+     * prefetching. Returns {@link #ABSENT} if that line must be loaded or verified first, or if the
+     * table is compressed. Does not read the line.
      */
     public long locatorAt(long hash) {
-        return contents().locatorAt(hash);
+        return lookup().locatorAt(hash);
     }
 
     /**
@@ -238,15 +245,15 @@ public final class Table {
      * certainly absent, or {@link #UNKNOWN}. Reads only one locator line.
      */
     public long guess(long hash) {
-        return contents().guess(hash);
+        return lookup().guess(hash);
     }
 
     /**
      * Returns the offset in {@link #bytes} of an entry address, for prefetching. Returns a negative
-     * number if the block is compressed or has not been used yet.
+     * number if the block has not been used yet.
      */
     public long offsetOf(long place) {
-        return contents().offsetOf(place);
+        return lookup().offsetOf(place);
     }
 
     /**
@@ -254,18 +261,8 @@ public final class Table {
      * the guess was right. {@link #ABSENT} means that the guess was wrong, or that all versions of
      * the key are too new for the reader.
      */
-    public long findAt(long guess, int bucket, byte[] key, long sequenceMax) {
-        return contents().findAt(guess, bucket, key, sequenceMax);
-    }
-
-    /** Positions a reusable {@code view} at the operation at an entry address, and returns it. */
-    public Operation read(long place, Operation view) {
-        return contents().read(place, view);
-    }
-
-    /** Returns the sequence number of the operation at an entry address. */
-    public long sequenceAt(long place) {
-        return contents().sequenceAt(place);
+    public long findAt(long guess, int bucket, byte[] key, long sequenceMax, Operation view) {
+        return lookup().findAt(guess, bucket, key, sequenceMax, view);
     }
 
     /** Returns the range deletions. */
@@ -415,13 +412,18 @@ public final class Table {
     private KeySpan span(BucketKey from, BucketKey to, int lastBlock) {
         try {
             long hash = KeyHash.of(hashSeed(), to.bucket(), to.key());
-            long place = find(hash, to.bucket(), to.key(), Long.MAX_VALUE);
-            return place == ABSENT || LocatorLayout.block(place) > lastBlock
-                    ? new KeySpan(from, to)
-                    : KeySpan.closed(from, to);
+            return mayStartBy(lastBlock, hash) ? KeySpan.closed(from, to) : new KeySpan(from, to);
         } catch (LogKVException.Corruption _) {
             return KeySpan.closed(from, to);
         }
+    }
+
+    /**
+     * Returns whether the locator has a slot for a hash that leads to a block up to the given one.
+     */
+    private boolean mayStartBy(int lastBlock, long hash) {
+        long place = new LocatorProbe(contents(), hash).next(); // later slots lead to later blocks
+        return place != LocatorProbe.END && LocatorLayout.block(place) <= lastBlock;
     }
 
     /**
@@ -439,7 +441,7 @@ public final class Table {
      */
     void readWith(@Nullable BlockIndex index, @Nullable RangeDeletions rangeDeletions) {
         fresh = false;
-        contents = index == null ? null : contentsWith(index).bypassingLocator();
+        lookup = index == null ? null : new PointLookup(contentsWith(index), footer, true);
         deletions = rangeDeletions;
     }
 
@@ -465,16 +467,21 @@ public final class Table {
     }
 
     TableContents contents() {
-        TableContents known = contents;
-        if (known == null) {
-            load(footer.indexOffset(), footer.indexBytes());
-            known =
-                    MappedReads.settled(
-                            () ->
-                                    new TableContents(
-                                            bytes, footer, name, compressor, residency, fresh));
-            contents = known;
-        }
-        return known;
+        return lookup().contents();
+    }
+
+    private PointLookup lookup() {
+        PointLookup known = lookup;
+        return known != null ? known : firstLookup();
+    }
+
+    private PointLookup firstLookup() {
+        load(footer.indexOffset(), footer.indexBytes());
+        TableContents contents =
+                MappedReads.settled(
+                        () -> new TableContents(bytes, footer, name, compressor, residency, fresh));
+        PointLookup first = new PointLookup(contents, footer, false);
+        lookup = first;
+        return first;
     }
 }

@@ -138,18 +138,11 @@ public final class TableDump {
     }
 
     private void locator(Locator locator) throws IOException {
-        long slots = 0;
-        long overflowed = 0;
-        for (long line = 0; line < footer.locatorLines(); line++) {
-            long at = locator.lineOffset(line);
-            for (int i = 0; i < LocatorLayout.SLOTS; i++) {
-                long slot = locator.slot(at, i);
-                slots += slot == 0 ? 0 : 1;
-                overflowed += slot < 0 ? 1 : 0;
-            }
-        }
         out.line(
                 "%,12d  locator, %,d lines, %,d slots used, %,d lines overflowed",
-                footer.locatorOffset(), footer.locatorLines(), slots, overflowed);
+                footer.locatorOffset(),
+                footer.locatorLines(),
+                locator.slots().count(),
+                locator.slots().filter(slot -> slot < 0).count());
     }
 }

@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * #BYTES} bytes of the file. The sections are contiguous, so their offsets derive from their
  * lengths. Format: docs/format/table.md.
  *
+ * @param version the table's format version
  * @param properties the table's properties
  * @param hashSeed the locator's seed for {@link dev.logkv.engine.codec.KeyHash}
  * @param keys the number of distinct keys
  * @param blocks the number of data blocks
- * @param compression id of the compressor, or 0 if no block is compressed
+ * @param compression id of the compressor, or 0; in version 1 also 0 if no block is compressed
  * @param locatorOffset file offset of the locator
  * @param locatorLines the number of lines in the locator
  * @param indexBytes length of the index
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param boundsChecksum CRC32C of the bounds and the value references
  */
 record TableFooter(
+        int version,
         TableProperties properties,
         long hashSeed,
         long keys,
@@ -77,6 +79,11 @@ record TableFooter(
     private static final int COMPRESSION = 192;
     private static final int EXPIRY_MIN = 200;
 
+    /** Returns whether the compressed blocks are {@link PackedBlock}s. */
+    boolean isPacked() {
+        return version >= TableHeader.PACKED;
+    }
+
     long indexOffset() {
         return locatorOffset + locatorLines * LocatorLayout.LINE_BYTES;
     }
@@ -96,8 +103,7 @@ record TableFooter(
 
     /** Writes this footer at the start of a zeroed buffer. */
     void write(MemorySegment bytes, UUID storeId, long number) {
-        Envelope.write(
-                bytes, Envelope.KIND_TABLE_FOOTER, TableHeader.VERSION, BYTES, storeId, number);
+        Envelope.write(bytes, Envelope.KIND_TABLE_FOOTER, (short) version, BYTES, storeId, number);
         bytes.set(Layouts.U64, ENTRIES, properties.entries());
         bytes.set(Layouts.U64, TOMBSTONES, properties.tombstones());
         bytes.set(Layouts.U64, EXPIRING, properties.expiring());
@@ -136,8 +142,8 @@ record TableFooter(
     }
 
     /**
-     * Returns the id of a table's compressor, 0 if no block is compressed, or -1 if the footer is
-     * corrupt or missing.
+     * Returns the id of a table's compressor, 0 if it has none, or -1 if the footer is corrupt or
+     * missing.
      */
     static byte compressionOf(StoreFile file) throws IOException {
         MemorySegment bytes = MemorySegment.ofArray(new byte[BYTES]);
@@ -290,6 +296,7 @@ record TableFooter(
 
     private static TableFooter read(MemorySegment bytes, TableProperties properties) {
         return new TableFooter(
+                Envelope.version(bytes),
                 properties,
                 bytes.get(Layouts.U64, HASH_SEED),
                 bytes.get(Layouts.U64, KEYS),

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 
@@ -13,14 +14,28 @@ final class TableHeader {
     /** Size of the header; the first block follows it. On disk: never change. */
     static final int BYTES = 64;
 
-    /** The newest format version that this release reads, and the one that it writes. */
-    static final short VERSION = 1;
+    /**
+     * The format version of uncompressed tables, and of compressed ones that earlier releases
+     * wrote.
+     */
+    static final short PLAIN = 1;
+
+    /** The format version of compressed tables, with {@link PackedBlock}s and a smaller locator. */
+    static final short PACKED = 2;
+
+    /** The newest format version that this release reads. */
+    static final short VERSION = PACKED;
+
+    /** The offset of the compressor's id, for a repair without the footer; 0 in version 1. */
+    static final int COMPRESSION = Envelope.BYTES;
 
     private TableHeader() {}
 
     /** Writes a header at the start of a zeroed buffer. */
-    static void write(MemorySegment bytes, UUID storeId, long number) {
-        Envelope.write(bytes, Envelope.KIND_TABLE, VERSION, BYTES, storeId, number);
+    static void write(MemorySegment bytes, TableSettings settings, long number) {
+        Envelope.write(
+                bytes, Envelope.KIND_TABLE, settings.version(), BYTES, settings.storeId(), number);
+        bytes.set(Layouts.U8, COMPRESSION, settings.compression());
         Envelope.seal(bytes, BYTES);
     }
 

@@ -2,14 +2,11 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varlong;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Loss;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.ValuePointer;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,7 +31,7 @@ final class TableInspection {
     private final @Nullable BucketKey cutFrom;
     private final Consumer<? super Operation> separated;
     private final Consumer<Loss> problems;
-    private final Operation operation = new Operation();
+
     private final PropertiesTally tally = new PropertiesTally();
 
     /** The table's first key; {@link #last} is the key of the previous entry. */
@@ -177,26 +174,22 @@ final class TableInspection {
                     expectedOffset,
                     "data block %s does not start at the expected offset".formatted(block));
         }
-        long base = contents.blocks().base(block);
-        MemorySegment bytes = contents.bytes(block, base);
-        long start = TableContents.start(base);
+        BlockCursor entries = new BlockCursor(contents);
+        entries.enter(block);
         BucketKey separator = index.separator(block);
         if (last != null && last.compareTo(separator) > 0) {
             throw corruption(
                     index.offset(block),
                     "the block's separator sorts before the previous block's last key");
         }
-        long at = start;
         long before = 0;
-        for (int i = 0; i < index.entries(block); i++) {
-            long next = Operation.endOf(bytes, EntryLayout.operation(bytes, at));
-            entry(contents, block, (int) (at - start), bytes, at, next);
+        for (int i = 0; entries.next(); i++) {
+            entry(contents, block, entries);
             if (i == 0 && last != null && separator.compareTo(last) > 0) {
                 throw corruption(
                         index.offset(block), "the block's separator sorts after its first key");
             }
-            before += isCutOff(operation) ? 1 : 0;
-            at = next;
+            before += isCutOff(entries.operation()) ? 1 : 0;
         }
         entriesBefore += before;
         entriesAfter += index.entries(block) - before;
@@ -206,17 +199,10 @@ final class TableInspection {
         return cutFrom != null && cutFrom.compareTo(entry) > 0;
     }
 
-    private void entry(
-            TableContents contents,
-            int block,
-            int offset,
-            MemorySegment bytes,
-            long at,
-            long next) {
-        long sequence = Varlong.read(bytes, at);
-        operation.at(bytes, at + Varlong.bytes(sequence));
-        byte[] key = bytes.asSlice(operation.keyOffset(), operation.keyBytes()).toArray(Layouts.U8);
-        BucketKey place = new BucketKey(operation.bucket(), key);
+    private void entry(TableContents contents, int block, BlockCursor entries) {
+        long sequence = entries.sequence();
+        Operation operation = entries.operation();
+        BucketKey place = BucketKey.of(operation);
         int order = last == null ? -1 : last.compareTo(place);
         if (order > 0 || (order == 0 && sequence >= lastSequence)) {
             throw corruption(
@@ -225,44 +211,41 @@ final class TableInspection {
         }
         if (order < 0) {
             keys++;
-            if (locatorIsWhole && !leadsTo(contents, place, LocatorLayout.place(block, offset))) {
+            if (locatorIsWhole
+                    && !leadsTo(contents, place, LocatorLayout.place(block, entries.offset()))) {
                 throw corruption(footer.locatorOffset(), "the locator does not point to " + place);
             }
         }
         first = first == null ? place : first;
         last = place;
         lastSequence = sequence;
-        tally.add(operation.kind(), operation, sequence, next - at, order == 0);
+        tally.add(operation.kind(), operation, sequence, entries.entryBytes(), order == 0);
         if (operation.isSeparated()) {
             tally.addReference(
-                    ValuePointer.segment(bytes, operation.valueOffset()), operation.wholeBytes());
+                    ValuePointer.segment(operation.bytes(), operation.valueOffset()),
+                    operation.wholeBytes());
             if (!isCutOff(operation)) {
                 separated.accept(operation);
             }
         }
     }
 
-    /** Returns whether the locator maps a key to its newest version. */
+    /** Returns whether the locator leads to a key's newest version before any later entry. */
     private boolean leadsTo(TableContents contents, BucketKey key, long place) {
         long hash = KeyHash.of(footer.hashSeed(), key.bucket(), key.key());
-        try {
-            return contents.find(hash, key.bucket(), key.key(), Long.MAX_VALUE) == place;
-        } catch (LogKVException.Corruption problem) {
-            // The corruption is in another block, reached through a tag collision. It is reported
-            // when that block is checked.
-            return problem.offset() < footer.locatorOffset();
+        LocatorLayout layout = contents.locator().layout();
+        long expected = layout.placeOf(layout.slot(hash, place));
+        LocatorProbe probe = new LocatorProbe(contents, hash);
+        long found = probe.next();
+        while (found >= 0 && found < expected) {
+            found = probe.next();
         }
+        return found == expected;
     }
 
     /** Checks that the locator has exactly one slot per key. Their targets were checked earlier. */
     private void slots(Locator locator) {
-        long slots = 0;
-        for (long line = 0; line < footer.locatorLines(); line++) {
-            long at = locator.lineOffset(line);
-            for (int i = 0; i < LocatorLayout.SLOTS; i++) {
-                slots += locator.slot(at, i) == 0 ? 0 : 1;
-            }
-        }
+        long slots = locator.slots().count();
         if (slots != keys) {
             throw corruption(
                     footer.locatorOffset(),

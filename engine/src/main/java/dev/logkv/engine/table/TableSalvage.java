@@ -2,7 +2,6 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Varlong;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Loss;
@@ -261,16 +260,13 @@ public final class TableSalvage implements EntryCursor {
 
     /** Checks the bytes of a block, and the order of its entries. */
     private void check(int number) {
-        long base = contents.blocks().base(number);
-        MemorySegment data = contents.bytes(number, base);
-        long start = TableContents.start(base);
-        Operation operation = new Operation();
+        BlockCursor cursor = new BlockCursor(contents);
+        cursor.enter(number);
         BucketKey place = last;
         long sequence = lastSequence;
-        long end = start + index.entriesEnd(number);
-        for (long at = start; at < end; at = operation.end()) {
-            long next = Varlong.read(data, at);
-            operation.at(data, EntryLayout.operation(data, at));
+        while (cursor.next()) {
+            long next = cursor.sequence();
+            Operation operation = cursor.operation();
             int order = place == null ? -1 : place.compareTo(operation);
             if (order > 0 || (order == 0 && next >= sequence)) {
                 throw new LogKVException.Corruption(

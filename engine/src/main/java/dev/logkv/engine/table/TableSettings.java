@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param hashSeed the seed for {@link dev.logkv.engine.codec.KeyHash}, the same for all tables of a
  *     store
  * @param blockBytes target size of a data block, 256 to 32,768 bytes; a larger entry gets a larger
- *     block to itself
+ *     block to itself. Reduced if there is a compressor
  * @param compressor the block compressor, or null for no compression
  */
 public record TableSettings(
@@ -30,6 +30,12 @@ public record TableSettings(
     /** The block size for stores in which a get usually reads its block from disk. */
     private static final int COLD_BLOCK_BYTES = 4 << 10;
 
+    /**
+     * The largest block size with compression. A get decompresses its block, so its time grows with
+     * this size, while the index and each block's first entry take more space in smaller blocks.
+     */
+    private static final int COMPRESSED_BLOCK_BYTES = 4608;
+
     public TableSettings {
         if (blockBytes < BLOCK_BYTES_MIN || blockBytes > BLOCK_BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -40,15 +46,26 @@ public record TableSettings(
                             BLOCK_BYTES_MIN,
                             BLOCK_BYTES_MAX));
         }
+        blockBytes = compressor == null ? blockBytes : Math.min(blockBytes, COMPRESSED_BLOCK_BYTES);
     }
 
     /**
-     * Returns the settings for tables that do not fit into memory. With compression the block size
-     * is unchanged, because smaller blocks would compress much worse.
+     * Returns the settings for tables that do not fit into memory. Compressed blocks are small
+     * already.
      */
     public TableSettings forColdTables() {
         return compressor != null || blockBytes <= COLD_BLOCK_BYTES
                 ? this
                 : new TableSettings(storeId, hashSeed, COLD_BLOCK_BYTES, null);
+    }
+
+    /** Returns the format version of the tables. */
+    short version() {
+        return compressor == null ? TableHeader.PLAIN : TableHeader.PACKED;
+    }
+
+    /** Returns the id of the compressor, or 0 if there is none. */
+    byte compression() {
+        return compressor == null ? 0 : compressor.id();
     }
 }

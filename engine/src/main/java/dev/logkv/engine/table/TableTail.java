@@ -32,7 +32,6 @@ final class TableTail {
      * Writes all these sections and returns the table's properties.
      *
      * @param deletions the range deletions, sorted by {@link DeletionsSection#ORDER}
-     * @param compression id of the compressor, or 0 if no block is compressed
      */
     TableProperties write(
             TableSettings settings,
@@ -40,13 +39,13 @@ final class TableTail {
             PropertiesTally tally,
             @Nullable BucketKey first,
             @Nullable BucketKey last,
-            List<RangeDeletion> deletions,
-            byte compression)
+            List<RangeDeletion> deletions)
             throws IOException {
+        LocatorLayout layout = LocatorLayout.of(settings.version(), index.blocks());
         output.pad(LocatorLayout.LINE_BYTES);
         long locatorOffset = output.position();
         try (GrowingMemory pageChecksums = new GrowingMemory(1 << 10)) {
-            locator(pageChecksums);
+            locator(layout, pageChecksums);
             output.startSection();
             index.writeTo(output, pageChecksums);
         }
@@ -79,13 +78,14 @@ final class TableTail {
                 tally.finish(first, last, deletions, output.position() + TableFooter.BYTES);
         TableFooter footer =
                 new TableFooter(
+                        settings.version(),
                         properties,
                         settings.hashSeed(),
                         locator.keys(),
                         index.blocks(),
-                        compression,
+                        settings.compression(),
                         locatorOffset,
-                        LocatorLayout.lines(locator.keys()),
+                        layout.lines(locator.keys()),
                         indexBytes,
                         indexChecksum,
                         deletionsBytes,
@@ -96,11 +96,11 @@ final class TableTail {
         return properties;
     }
 
-    private void locator(GrowingMemory pageChecksums) throws IOException {
+    private void locator(LocatorLayout layout, GrowingMemory pageChecksums) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            long bytes = locator.bytes();
+            long bytes = locator.bytes(layout);
             MemorySegment lines = arena.allocate(bytes, LocatorLayout.LINE_BYTES);
-            locator.build(lines);
+            locator.build(lines, layout);
             for (long page = 0; page < bytes; page += LocatorLayout.PAGE_BYTES) {
                 long length = Math.min(LocatorLayout.PAGE_BYTES, bytes - page);
                 long at = pageChecksums.extend(Integer.BYTES);

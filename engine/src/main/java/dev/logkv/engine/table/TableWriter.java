@@ -38,6 +38,12 @@ public final class TableWriter implements AutoCloseable {
      */
     private static final long KEY_WEIGHT_BYTES = 48;
 
+    /**
+     * The highest compression ratio that counts in {@link #bytes}. It bounds the time to rewrite a
+     * table, and its size without compression.
+     */
+    private static final int RATIO_MAX = 8;
+
     private final Directory directory;
     private final long number;
     private final TableSettings settings;
@@ -45,6 +51,10 @@ public final class TableWriter implements AutoCloseable {
     private final FileOutput output;
     private final IndexBuilder index = new IndexBuilder();
     private final BlockBuilder block;
+
+    /** For estimates: the number of blocks does not affect the size of the locator. */
+    private final LocatorLayout locatorLayout;
+
     private final LocatorBuilder locator = new LocatorBuilder();
     private final PropertiesTally tally = new PropertiesTally();
     private final List<RangeDeletion> deletions = new ArrayList<>();
@@ -61,6 +71,7 @@ public final class TableWriter implements AutoCloseable {
         this.file = file;
         this.output = new FileOutput(file);
         this.block = new BlockBuilder(output, index, settings);
+        this.locatorLayout = LocatorLayout.of(settings.version(), 0);
     }
 
     /** Creates the file of a table. No file with that number may exist. */
@@ -80,8 +91,7 @@ public final class TableWriter implements AutoCloseable {
 
     private void header() throws IOException {
         int at = output.reserve(TableHeader.BYTES);
-        TableHeader.write(
-                output.buffer().asSlice(at, TableHeader.BYTES), settings.storeId(), number);
+        TableHeader.write(output.buffer().asSlice(at, TableHeader.BYTES), settings, number);
         output.advance(TableHeader.BYTES);
     }
 
@@ -178,7 +188,7 @@ public final class TableWriter implements AutoCloseable {
                             .formatted(file.name(), sequence, lastKey.toBucketKey(), lastSequence));
         }
         if (block.needsNewBlock(entryBytes)) {
-            startBlock(operation);
+            startBlock(operation, entryBytes);
         }
         int offset = block.startEntry();
         if (order != 0) {
@@ -199,7 +209,7 @@ public final class TableWriter implements AutoCloseable {
         tally.add(kind, operation, sequence, entryBytes, order == 0);
     }
 
-    private void startBlock(Operation operation) throws IOException {
+    private void startBlock(Operation operation, long entryBytes) throws IOException {
         if (index.blocks() == LocatorLayout.BLOCKS_MAX) {
             throw new IllegalStateException(
                     String.format(
@@ -214,7 +224,7 @@ public final class TableWriter implements AutoCloseable {
                 operation.bytes(),
                 operation.keyOffset(),
                 lastKey.separatorBytes(operation));
-        block.start();
+        block.start(entryBytes);
     }
 
     /** Adds a range deletion. Range deletions may arrive in any order. */
@@ -224,12 +234,17 @@ public final class TableWriter implements AutoCloseable {
 
     /**
      * Returns the approximate file size if the table were finished now, in bytes. The result is
-     * higher if entries are so short that the memory per key is the limit.
+     * higher if entries are so short that the memory per key is the limit, or compress very well.
      */
     public long bytes() {
+        long fileBytes =
+                output.position()
+                        + locator.bytes(locatorLayout)
+                        + index.bytes()
+                        + TableFooter.BYTES;
         return Math.max(
-                output.position() + locator.bytes() + index.bytes() + TableFooter.BYTES,
-                locator.keys() * KEY_WEIGHT_BYTES);
+                fileBytes,
+                Math.max(locator.keys() * KEY_WEIGHT_BYTES, tally.dataBytes() / RATIO_MAX));
     }
 
     /** Writes the rest of the file and syncs it. The table must not be empty. */
@@ -256,8 +271,7 @@ public final class TableWriter implements AutoCloseable {
                                 tally,
                                 first,
                                 first == null ? null : lastKey.toBucketKey(),
-                                deletions,
-                                block.compression());
+                                deletions);
         output.flush();
         if (isSynced) {
             file.force();

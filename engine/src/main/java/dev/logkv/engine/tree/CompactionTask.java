@@ -10,9 +10,11 @@ import dev.logkv.engine.compaction.PickerInput;
 import dev.logkv.engine.compaction.Plan;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.compaction.Progress;
+import dev.logkv.engine.compaction.Recompression;
 import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.measure.Recorded;
+import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
@@ -197,7 +199,7 @@ public final class CompactionTask implements Task {
         long[] snapshots = context.snapshots().sequences();
         long now = context.snapshots().expiryMillis(context.expiryClock());
         if (backlog == null && asked > backlogRequest) {
-            backlog = ManualCompaction.of(version);
+            backlog = backlogOf(version);
             backlogRequest = asked;
             scrub.begin(version);
         }
@@ -243,6 +245,12 @@ public final class CompactionTask implements Task {
         }
     }
 
+    private ManualCompaction backlogOf(Version version) throws IOException {
+        TableSettings settings = context.diskBudget().tools().settings();
+        return ManualCompaction.of(version)
+                .with(Recompression.of(version, context.tables(), settings));
+    }
+
     /** Returns the smaller of two demands for disk space, of which 0 means none. */
     private static long leastWanted(long first, long second) {
         return first == 0 || second == 0 ? first + second : Math.min(first, second);
@@ -262,7 +270,7 @@ public final class CompactionTask implements Task {
                 return awaitSpace();
             }
             if (install(containment.isolate(step))) {
-                backlog = backlog == null ? null : ManualCompaction.of(context.tables().version());
+                backlog = backlog == null ? null : backlogOf(context.tables().version());
                 return AT_ONCE;
             }
         }

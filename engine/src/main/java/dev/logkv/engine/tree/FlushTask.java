@@ -163,7 +163,8 @@ public final class FlushTask implements Task {
             new RecordScanner(segment.bytes(), segment.header(), segment.usedBytes())
                     .readTo(segment.usedBytes(), segment.name());
         }
-        if (source.isDense()) {
+        Flusher flusher = context.diskBudget().tools().flusher();
+        if (flusher.leavesValuesIn(source)) {
             writePath.forceSealed(segment); // must be durable before a table points to it
         }
         long now = context.snapshots().expiryMillis(context.expiryClock());
@@ -175,16 +176,13 @@ public final class FlushTask implements Task {
                         version.runs().isEmpty(),
                         RangeDeletions.of(memtable.rangeDeletions().between(0, Long.MAX_VALUE)));
         Outcome outcome =
-                context.diskBudget()
-                        .tools()
-                        .flusher()
-                        .flush(
-                                source,
-                                version,
-                                retention,
-                                LogAnchor.at(next),
-                                context.clock().millis(),
-                                progress);
+                flusher.flush(
+                        source,
+                        version,
+                        retention,
+                        LogAnchor.at(next),
+                        context.clock().millis(),
+                        progress);
         if (outcome != null) {
             if (finished.isHeldNow()) {
                 writePath.forceSealed(

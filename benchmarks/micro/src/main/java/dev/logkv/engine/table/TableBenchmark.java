@@ -48,6 +48,7 @@ public class TableBenchmark {
     private Path path;
     private Directory directory;
     private Arena arena;
+    private final Operation found = new Operation();
     private Table table;
     private TableCursor cursor;
     private Misses misses;
@@ -102,14 +103,14 @@ public class TableBenchmark {
     @Benchmark
     public long locatorPresent() {
         byte[] key = present();
-        return table.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
+        return table.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE, found);
     }
 
     /** Looks up an absent key, which reads only the locator. */
     @Benchmark
     public long locatorAbsent() {
         byte[] key = Entries.ordered(ENTRIES + step++);
-        return table.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
+        return table.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE, found);
     }
 
     /** Floor of an absent key. */

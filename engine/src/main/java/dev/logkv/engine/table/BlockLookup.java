@@ -1,0 +1,113 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.Operation;
+
+/**
+ * Point lookups that know a key's block, but not its offset. That is the case in a compressed
+ * table, after a search of the index, and for old versions in later blocks. Thread-safe.
+ */
+final class BlockLookup {
+    /** Returned instead of a sequence number if the key is not where it was searched. */
+    static final long OTHER_KEY = -2;
+
+    private final TableContents contents;
+    private final BlockIndex index;
+
+    BlockLookup(TableContents contents) {
+        this.contents = contents;
+        this.index = contents.index();
+    }
+
+    /** Like {@link Table#find}, with only the block numbers of the locator's slots. */
+    long findByLocator(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        LocatorProbe probe = new LocatorProbe(contents, hash);
+        for (long place = probe.next(); place != LocatorProbe.END; place = probe.next()) {
+            long found = findFrom(LocatorLayout.block(place), bucket, key, sequenceMax, view);
+            if (found != OTHER_KEY) {
+                return found;
+            }
+        }
+        return Table.ABSENT;
+    }
+
+    /** Like {@link Table#find}, without the locator. */
+    long findByIndex(int bucket, byte[] key, long sequenceMax, Operation view) {
+        int block = index.blocksBefore(new BucketKey(bucket, key)) - 1;
+        long found = block < 0 ? OTHER_KEY : search(block, bucket, key, sequenceMax, view);
+        return found >= 0 ? found : findAfter(block, bucket, key, sequenceMax, view);
+    }
+
+    /**
+     * Like {@link Table#find}, given that no earlier block has the key. Returns {@link #OTHER_KEY}
+     * if this one does not have it either.
+     */
+    long findFrom(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        long found = search(block, bucket, key, sequenceMax, view);
+        return found == Table.ABSENT ? findAfter(block, bucket, key, sequenceMax, view) : found;
+    }
+
+    /** Like {@link Table#find}, given that no block up to this one has a visible version. */
+    long findAfter(int passed, int bucket, byte[] key, long sequenceMax, Operation view) {
+        // Many snapshots keep many versions, so search their blocks exponentially.
+        int first = passed;
+        int step = 1;
+        while (step > 0) {
+            boolean isTooNew = startsTooNew(first + step, bucket, key, sequenceMax);
+            first += isTooNew ? step : 0;
+            step = isTooNew ? 2 * step : step / 2;
+        }
+        long found = Table.ABSENT;
+        for (int block = Math.max(first, passed + 1);
+                found == Table.ABSENT && startsWith(block, bucket, key);
+                block++) {
+            found = search(block, bucket, key, sequenceMax, view);
+        }
+        return Math.max(found, Table.ABSENT);
+    }
+
+    /** Returns whether a block may start with a key, without touching it: it may be corrupt. */
+    private boolean startsWith(int block, int bucket, byte[] key) {
+        return block < index.blocks() && index.isSeparator(block, bucket, key);
+    }
+
+    /** Returns whether a block starts with a version of a key that is too new for a reader. */
+    private boolean startsTooNew(int block, int bucket, byte[] key, long sequenceMax) {
+        try {
+            return startsWith(block, bucket, key)
+                    && search(block, bucket, key, Long.MAX_VALUE, new Operation()) > sequenceMax;
+        } catch (LogKVException.Corruption _) {
+            return false; // the search throws if it needs this block
+        }
+    }
+
+    /**
+     * Searches one block for the newest visible version of a key, and positions the view at it.
+     *
+     * @return its sequence number, {@link Table#ABSENT} if the versions in this block are too new,
+     *     or {@link #OTHER_KEY} if there are none
+     */
+    long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        if (contents.isMemoryScarce()) {
+            contents.loadBlock(block);
+        }
+        if (contents.blocks().isPacked(block)) {
+            return contents.blocks().search(block, bucket, key, sequenceMax, view);
+        }
+        BucketKey wanted = new BucketKey(bucket, key);
+        BlockCursor entries = new BlockCursor(contents);
+        entries.enter(block);
+        entries.startAt(wanted);
+        long result = OTHER_KEY;
+        while (entries.next() && wanted.compareTo(entries.operation()) == 0) {
+            long sequence = entries.sequence();
+            if (sequence <= sequenceMax) {
+                view.copyFrom(entries.operation());
+                return sequence;
+            }
+            result = Table.ABSENT;
+        }
+        return result;
+    }
+}

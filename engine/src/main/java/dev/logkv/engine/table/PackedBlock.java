@@ -1,0 +1,233 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.BlockCompressor;
+import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Reads a compressed block of format version 2. Its entries are <i>packed</i> before compression:
+ * their parts are grouped by kind, and each key omits the prefix that it shares with the previous
+ * one. A lookup searches that form directly, and a cursor {@linkplain #unpack unpacks} it.
+ *
+ * <pre>
+ * stored := heads bytes, keys bytes, values bytes, compressed bytes: varints; compress(packed)
+ * packed := head for each entry, key for each entry, value or value pointer for each entry
+ * head   := sequence delta varlong, the operation's header
+ * key    := shared bytes varint, the remaining bytes
+ * </pre>
+ *
+ * An instance serves one call. Malformed input causes a {@link RuntimeException}.
+ */
+final class PackedBlock {
+    private static final int HEADER_NUMBERS = 4;
+
+    /** The most bytes that precede the compressed ones. */
+    static final int HEADER_BYTES_MAX = HEADER_NUMBERS * Varint.BYTES_MAX;
+
+    /** The stored bytes while the constructor runs, and then the packed ones. */
+    private byte[] bytes;
+
+    /** The index of the next number to read. */
+    private int at;
+
+    private final int headsEnd;
+    private final int keysEnd;
+
+    // The current entry. Each of its three parts ends where that of the next entry starts.
+    private long sequence;
+    private int header;
+    private int headerEnd;
+    private int bucket;
+    private int keyBytes;
+    private int sharedBytes;
+    private int suffix;
+    private int suffixEnd;
+    private int value;
+    private int valueEnd;
+
+    /**
+     * The size of a block in its unpacked form.
+     *
+     * @param dataBytes includes the array of entry offsets
+     */
+    record Size(int entries, int dataBytes) {}
+
+    /**
+     * Decompresses a block.
+     *
+     * @param stored the block; overwritten
+     */
+    PackedBlock(byte[] stored, BlockCompressor compressor) {
+        bytes = stored;
+        headsEnd = length();
+        keysEnd = headsEnd + length();
+        int packedBytes = keysEnd + length();
+        int compressedBytes = length();
+        require(packedBytes <= IndexLayout.COMPRESSED_BYTES_MAX);
+        require(at + compressedBytes == stored.length);
+        System.arraycopy(stored, at, stored, 0, compressedBytes);
+        bytes = new byte[packedBytes];
+        compressor.decompress(stored, compressedBytes, bytes, packedBytes);
+        suffixEnd = headsEnd;
+        valueEnd = keysEnd;
+    }
+
+    /** Returns the length of the block that starts with some bytes, or -1 if none does. */
+    static int storedBytes(byte[] header) {
+        MemorySegment bytes = MemorySegment.ofArray(header);
+        int at = 0;
+        int length = 0;
+        for (int i = 0; i < HEADER_NUMBERS; i++) {
+            length = Varint.readChecked(bytes, at, header.length);
+            if (length < 0 || length > IndexLayout.COMPRESSED_BYTES_MAX) {
+                return -1;
+            }
+            at += Varint.bytes(length);
+        }
+        return at + length;
+    }
+
+    /**
+     * Encodes the difference of two sequence numbers, modulo 2^63, so that a small one is short.
+     */
+    static long delta(long previous, long sequence) {
+        long difference = (sequence - previous) << 1 >> 1;
+        return ((difference << 1) ^ (difference >> (Long.SIZE - 1))) & Long.MAX_VALUE;
+    }
+
+    /** See {@link BlockLookup#search}. */
+    long search(int wantedBucket, byte[] key, long sequenceMax, Operation view) {
+        long result = BlockLookup.OTHER_KEY;
+        int matched = 0; // the length of the prefix that the current key shares with the wanted one
+        while (next()) {
+            if (sharedBytes <= matched) {
+                matched = sharedBytes + matching(key);
+            }
+            if (matched == key.length && keyBytes == key.length && bucket == wantedBucket) {
+                if (sequence <= sequenceMax) {
+                    assemble(key, view);
+                    return sequence;
+                }
+                result = Table.ABSENT;
+            }
+        }
+        return result;
+    }
+
+    /** Returns how many bytes of the current suffix equal those of a key. */
+    private int matching(byte[] key) {
+        int limit = Math.min(keyBytes, key.length) - sharedBytes;
+        int count = 0;
+        while (count < limit && bytes[suffix + count] == key[sharedBytes + count]) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Puts the header and key in front of the current value, over bytes that were passed. */
+    private void assemble(byte[] key, Operation view) {
+        int start = value - key.length - (headerEnd - header);
+        System.arraycopy(bytes, header, bytes, start, headerEnd - header);
+        System.arraycopy(key, 0, bytes, value - key.length, key.length);
+        MemorySegment operation = MemorySegment.ofArray(bytes).asReadOnly();
+        require(Operation.tabledEndChecked(operation, start, valueEnd) == valueEnd);
+        view.at(operation, start);
+    }
+
+    /** Returns the block in the {@linkplain EntryLayout plain layout}, which is left unchecked. */
+    byte[] unpack(int entries, int dataBytes) {
+        byte[] plain = new byte[dataBytes];
+        int entriesEnd = dataBytes - entries * EntryLayout.OFFSET_BYTES;
+        int offsets = entriesEnd;
+        int to = 0;
+        int previousKey = 0;
+        while (next()) {
+            plain[offsets++] = (byte) to;
+            plain[offsets++] = (byte) (to >>> Byte.SIZE);
+            to = Varlong.write(plain, to, sequence);
+            int key = append(header, headerEnd, plain, to);
+            System.arraycopy(plain, previousKey, plain, key, sharedBytes);
+            to = append(suffix, suffixEnd, plain, key + sharedBytes);
+            to = append(value, valueEnd, plain, to);
+            previousKey = key;
+        }
+        require(to == entriesEnd && offsets == dataBytes);
+        return plain;
+    }
+
+    private int append(int from, int end, byte[] plain, int to) {
+        System.arraycopy(bytes, from, plain, to, end - from);
+        return to + end - from;
+    }
+
+    /** Counts the entries and their bytes, for a block that has lost its descriptor. */
+    Size size() {
+        int entries = 0;
+        int dataBytes = 0;
+        while (next()) {
+            entries++;
+            dataBytes += Varlong.bytes(sequence) + EntryLayout.OFFSET_BYTES;
+            dataBytes += headerEnd - header + keyBytes + valueEnd - value;
+            require(dataBytes <= IndexLayout.COMPRESSED_BYTES_MAX);
+        }
+        return new Size(entries, dataBytes);
+    }
+
+    private boolean next() {
+        if (headerEnd == headsEnd) {
+            require(suffixEnd == keysEnd && valueEnd == bytes.length);
+            return false;
+        }
+        at = headerEnd;
+        long delta = number();
+        sequence = (sequence + ((delta >>> 1) ^ -(delta & 1))) & Long.MAX_VALUE;
+        header = at;
+        byte kind = bytes[at++];
+        bucket = (int) number();
+        int previousKeyBytes = keyBytes;
+        keyBytes = length();
+        int valueBytes = OperationKind.hasValue(kind) ? (int) number() : 0;
+        headerEnd = at + (OperationKind.expires(kind) ? Long.BYTES : 0);
+
+        at = suffixEnd;
+        sharedBytes = length();
+        suffix = at;
+        suffixEnd = suffix + keyBytes - sharedBytes;
+        value = valueEnd;
+        valueEnd = value + Operation.storedBytes(kind, valueBytes);
+        require(
+                headerEnd <= headsEnd
+                        && sharedBytes <= Math.min(previousKeyBytes, keyBytes)
+                        && suffixEnd <= keysEnd
+                        && valueEnd >= value
+                        && valueEnd <= bytes.length);
+        return true;
+    }
+
+    /** Reads the length of something within a block. */
+    private int length() {
+        long length = number();
+        require(length <= IndexLayout.COMPRESSED_BYTES_MAX);
+        return (int) length;
+    }
+
+    private long number() {
+        byte next = bytes[at++];
+        long number = next & 0x7f;
+        for (int shift = 7; next < 0; shift += 7) {
+            require(shift < Long.SIZE - 1);
+            next = bytes[at++];
+            number |= (next & 0x7fL) << shift;
+        }
+        return number;
+    }
+
+    private static void require(boolean condition) {
+        if (!condition) {
+            throw new IllegalArgumentException("the packed entries are malformed");
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package dev.logkv.engine.table;
+
+import static dev.logkv.engine.table.BlockLookup.OTHER_KEY;
+import static dev.logkv.engine.table.LocatorLayout.WIDE;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.entry.Operation;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * The point lookups of an open {@link Table}. In an uncompressed table, the locator leads straight
+ * to an entry in the mapping. Everything else is left to {@link BlockLookup}. Thread-safe.
+ */
+final class PointLookup {
+    /** The limit of {@link #absences}, in both directions. */
+    private static final int ABSENCES_MAX = 64;
+
+    private final TableContents contents;
+    private final MemorySegment file;
+    private final Locator locator;
+    private final BlockLookup byBlock;
+    private final long blocksEnd;
+    private final boolean mayBypassLocator;
+
+    /** Whether the locator has entry offsets, and all entries can be read in the mapping. */
+    private final boolean isDirect;
+
+    /**
+     * The file offset of each block of such a table; 0 until a lookup has used the block. It is
+     * filled without a lock, because racing threads store the same value.
+     */
+    private final long[] bases;
+
+    /** Misses minus hits among the recent calls of {@link #findLast}. Races may lose updates. */
+    private int absences;
+
+    /**
+     * @param mayBypassLocator whether to fall back to the index where the locator is corrupt
+     */
+    PointLookup(TableContents contents, TableFooter footer, boolean mayBypassLocator) {
+        this.contents = contents;
+        this.locator = contents.locator();
+        this.file = locator.file();
+        this.byBlock = new BlockLookup(contents);
+        this.blocksEnd = footer.locatorOffset();
+        this.mayBypassLocator = mayBypassLocator;
+        this.isDirect = !footer.isPacked() && footer.compression() == 0;
+        this.bases = new long[isDirect ? contents.index().blocks() : 0];
+    }
+
+    TableContents contents() {
+        return contents;
+    }
+
+    /**
+     * See {@link Table#find}.
+     *
+     * @throws LogKVException.Corruption also if the locator has a valid checksum but points outside
+     *     the blocks
+     */
+    long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        try {
+            return isDirect
+                    ? search(hash, bucket, key, sequenceMax, view)
+                    : byBlock.findByLocator(hash, bucket, key, sequenceMax, view);
+        } catch (IndexOutOfBoundsException outside) {
+            throw locator.misled("points outside the data blocks");
+        } catch (LogKVException.Corruption cause) {
+            if (!mayBypassLocator) {
+                throw cause;
+            }
+            return byBlock.findByIndex(bucket, key, sequenceMax, view);
+        }
+    }
+
+    /** See {@link Table#findLast}. */
+    long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        if (!contents.isMemoryScarce()) {
+            return find(hash, bucket, key, sequenceMax, view);
+        }
+        int block = absences > 0 ? -1 : contents.blockByFences(bucket, key);
+        long found =
+                block < 0
+                        ? find(hash, bucket, key, sequenceMax, view)
+                        : byBlock.findFrom(block, bucket, key, sequenceMax, view);
+        absences = Math.clamp(absences + (found < 0 ? 1L : -1L), -ABSENCES_MAX, ABSENCES_MAX);
+        return Math.max(found, Table.ABSENT);
+    }
+
+    private long search(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        long lines = locator.lines();
+        if (lines == 0) {
+            return Table.ABSENT;
+        }
+        long tag = WIDE.tag(hash);
+        long home = LocatorLayout.home(hash, lines);
+        boolean scarce = contents.isMemoryScarce();
+        for (long line = home; ; line = locator.next(line, home)) {
+            if (scarce) {
+                contents.loadLine(line);
+            }
+            long at = locator.lineOffset(line);
+            long slot = 0;
+            for (int i = 0; i < LocatorLayout.LINE_BYTES; i += WIDE.slotBytes()) {
+                slot = WIDE.read(file, at + i);
+                if (slot == 0) {
+                    return Table.ABSENT;
+                }
+                if (WIDE.tagOf(slot) == tag) {
+                    long place = WIDE.placeOf(slot);
+                    if (scarce) {
+                        contents.loadBlock(LocatorLayout.block(place));
+                    }
+                    long found = newest(place, bucket, key, sequenceMax, view);
+                    if (found != OTHER_KEY) {
+                        return found;
+                    }
+                }
+            }
+            if (slot >= 0) { // the overflow bit is the sign bit of the last slot
+                return Table.ABSENT;
+            }
+        }
+    }
+
+    /** See {@link Table#locatorAt}. */
+    long locatorAt(long hash) {
+        return !isDirect || contents.isMemoryScarce() ? Table.ABSENT : locator.knownLine(hash);
+    }
+
+    /** See {@link Table#guess}. */
+    long guess(long hash) {
+        long at = locatorAt(hash);
+        if (at == Table.ABSENT) {
+            return Table.UNKNOWN;
+        }
+        long tag = WIDE.tag(hash);
+        long slot = 0;
+        for (int i = 0; i < LocatorLayout.LINE_BYTES; i += WIDE.slotBytes()) {
+            slot = WIDE.read(file, at + i);
+            if (slot == 0) {
+                return Table.ABSENT;
+            }
+            if (WIDE.tagOf(slot) == tag) {
+                return Math.max(WIDE.placeOf(slot), Table.UNKNOWN);
+            }
+        }
+        return slot < 0 ? Table.UNKNOWN : Table.ABSENT;
+    }
+
+    /** See {@link Table#offsetOf}. */
+    long offsetOf(long place) {
+        int block = LocatorLayout.block(place);
+        long base = block < bases.length ? bases[block] : 0;
+        long offset = base + LocatorLayout.offset(place);
+        return base > 0 && offset < blocksEnd ? offset : Table.ABSENT;
+    }
+
+    /** See {@link Table#findAt}. */
+    long findAt(long guess, int bucket, byte[] key, long sequenceMax, Operation view) {
+        try {
+            return Math.max(newest(guess, bucket, key, sequenceMax, view), Table.ABSENT);
+        } catch (IndexOutOfBoundsException outside) {
+            throw locator.misled("points outside the data blocks");
+        }
+    }
+
+    /**
+     * Like {@link BlockLookup#findFrom}, from an entry.
+     *
+     * @param place the address of the key's newest version, or of an entry with a different key
+     */
+    private long newest(long place, int bucket, byte[] key, long sequenceMax, Operation view) {
+        int block = LocatorLayout.block(place);
+        long entry = base(block) + LocatorLayout.offset(place);
+        long sequence = Varlong.read(file, entry);
+        long operation = entry + Varlong.bytes(sequence);
+        if (!Operation.isOn(file, operation, bucket, key)) {
+            return OTHER_KEY;
+        }
+        // The end of this block's entries would be a stricter limit, but reading it from the index
+        // would cost every read another cache miss.
+        if (view.at(file, operation).end() > blocksEnd) {
+            throw locator.misled("points to an invalid entry in block " + block);
+        }
+        return sequence <= sequenceMax ? sequence : older(block, bucket, key, sequenceMax, view);
+    }
+
+    /** Searches the versions of a key that follow the one in the view. */
+    private long older(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        long end = base(block) + contents.index().entriesEnd(block);
+        for (long entry = view.end(); entry < end; entry = view.end()) {
+            long sequence = Varlong.read(file, entry);
+            long operation = entry + Varlong.bytes(sequence);
+            if (!Operation.isOn(file, operation, bucket, key)) {
+                return Table.ABSENT;
+            }
+            view.at(file, operation);
+            if (sequence <= sequenceMax) {
+                return sequence;
+            }
+        }
+        return byBlock.findAfter(block, bucket, key, sequenceMax, view);
+    }
+
+    private long base(int block) {
+        long base = bases[block];
+        return base != 0 ? base : firstUse(block);
+    }
+
+    private long firstUse(int block) {
+        contents.blocks().read(block); // verifies it, and rejects a compressed one
+        long base = contents.index().offset(block);
+        MappedReads.settle();
+        bases[block] = base;
+        return base;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.logkv.lz4;
+
+import static dev.logkv.lz4.Lz4Format.DISTANCE_MAX;
+import static dev.logkv.lz4.Lz4Format.FIELD_BITS;
+import static dev.logkv.lz4.Lz4Format.FIELD_MAX;
+import static dev.logkv.lz4.Lz4Format.LAST_LITERALS;
+import static dev.logkv.lz4.Lz4Format.LAST_WITHOUT_MATCH;
+import static dev.logkv.lz4.Lz4Format.LENGTH_BYTE_MAX;
+import static dev.logkv.lz4.Lz4Format.MATCH_MIN;
+import static dev.logkv.lz4.Lz4Format.word;
+
+/**
+ * Encodes one LZ4 block. It looks for a match of eight bytes before it accepts one of four, with a
+ * hash table for each. Records repeat short strings in many contexts, and the longer context finds
+ * the longer match. That makes the output smaller, and quicker to decode. Not thread-safe.
+ */
+final class Lz4Encoder {
+    private static final int HASH_BITS_MIN = 8;
+    private static final int HASH_BITS_MAX = 13;
+    private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
+
+    /** The search takes larger steps after this many bytes without a match, as a power of two. */
+    private static final int SKIP_BITS = 6;
+
+    /** The bytes of a sequence besides its literals and full length bytes, at most. */
+    private static final int SEQUENCE_OVERHEAD = 5;
+
+    private final byte[] source;
+    private final int sourceBytes;
+    private final byte[] target;
+    private final int hashShift;
+
+    // The low 16 bits of the latest position for each hash of eight and of four bytes.
+    private final char[] longMatches;
+    private final char[] shortMatches;
+
+    private int out;
+
+    Lz4Encoder(byte[] source, int sourceBytes, byte[] target) {
+        this.source = source;
+        this.sourceBytes = sourceBytes;
+        this.target = target;
+        int sizeBits = Integer.SIZE - Integer.numberOfLeadingZeros(sourceBytes);
+        int bits = Math.clamp(sizeBits - 1L, HASH_BITS_MIN, HASH_BITS_MAX);
+        this.hashShift = Long.SIZE - bits;
+        this.longMatches = new char[1 << bits];
+        this.shortMatches = new char[1 << bits];
+    }
+
+    /** Returns the length of the output, or -1 if it may not fit into the target. */
+    int encode() {
+        int anchor = 0;
+        int at = 1;
+        int last = sourceBytes - LAST_WITHOUT_MATCH;
+        while (at < last) {
+            long word = word(source, at);
+            int from = exchange(longMatches, word, at);
+            int near = exchange(shortMatches, word << Integer.SIZE, at);
+            if (from == at || word(source, from) != word) {
+                if (near == at || (int) word(source, near) != (int) word) {
+                    at += 1 + ((at - anchor) >>> SKIP_BITS);
+                    continue;
+                }
+                long next = word(source, at + 1);
+                from = exchange(longMatches, next, at + 1);
+                if (from != at + 1 && word(source, from) == next) {
+                    at++;
+                } else {
+                    from = near;
+                }
+            }
+            int found = at;
+            int end = endOfMatch(at + MATCH_MIN, at - from);
+            while (at > anchor && from > 0 && source[at - 1] == source[from - 1]) {
+                at--;
+                from--;
+            }
+            if (!fits(at - anchor, end - at)) {
+                return -1;
+            }
+            writeSequence(anchor, at, at - from, end - at - MATCH_MIN);
+            if (end < last) {
+                remember(found + 2);
+                remember(end - 2);
+                remember(end - 1);
+            }
+            anchor = end;
+            at = end;
+        }
+        if (!fits(sourceBytes - anchor, 0)) {
+            return -1;
+        }
+        writeLiterals(anchor, sourceBytes, 0);
+        return out;
+    }
+
+    /**
+     * Records a position for some bytes, and returns the previous one with the same hash. The
+     * result is only a candidate: it is within reach, but may be the position itself or have other
+     * bytes.
+     */
+    private int exchange(char[] positions, long bytes, int at) {
+        int slot = (int) ((bytes * HASH_MULTIPLIER) >>> hashShift);
+        int distance = (at - positions[slot]) & DISTANCE_MAX;
+        positions[slot] = (char) at;
+        return at - distance;
+    }
+
+    private void remember(int at) {
+        long word = word(source, at);
+        exchange(longMatches, word, at);
+        exchange(shortMatches, word << Integer.SIZE, at);
+    }
+
+    private int endOfMatch(int start, int distance) {
+        int limit = sourceBytes - LAST_LITERALS;
+        int at = start;
+        for (; at <= limit - Long.BYTES; at += Long.BYTES) {
+            long difference = word(source, at) ^ word(source, at - distance);
+            if (difference != 0) {
+                return at + Long.numberOfTrailingZeros(difference) / Byte.SIZE;
+            }
+        }
+        while (at < limit && source[at] == source[at - distance]) {
+            at++;
+        }
+        return at;
+    }
+
+    private boolean fits(int literals, int match) {
+        return literals + (literals + match) / LENGTH_BYTE_MAX + SEQUENCE_OVERHEAD
+                <= target.length - out;
+    }
+
+    private void writeSequence(int from, int to, int distance, int matchField) {
+        writeLiterals(from, to, matchField);
+        target[out++] = (byte) distance;
+        target[out++] = (byte) (distance >>> Byte.SIZE);
+        writeLength(matchField);
+    }
+
+    private void writeLiterals(int from, int to, int matchField) {
+        int count = to - from;
+        target[out++] =
+                (byte) (Math.min(count, FIELD_MAX) << FIELD_BITS | Math.min(matchField, FIELD_MAX));
+        writeLength(count);
+        System.arraycopy(source, from, target, out, count);
+        out += count;
+    }
+
+    /** Writes the length bytes of a token's field, if it needs any. */
+    private void writeLength(int field) {
+        for (int rest = field - FIELD_MAX; rest >= 0; rest -= LENGTH_BYTE_MAX) {
+            target[out++] = (byte) Math.min(rest, LENGTH_BYTE_MAX);
+        }
+    }
+}
