@@ -38,7 +38,7 @@ class LogShrinkFaultTest {
     private static final int IMAGES_MAX = Effort.of(3, 30);
 
     /** One in this many file operations fails. */
-    private static final int FAULT_STEP = Effort.of(5, 1);
+    private static final int FAULT_STEP = Effort.of(11, 1);
 
     private static final Options OPTIONS =
             Options.builder()

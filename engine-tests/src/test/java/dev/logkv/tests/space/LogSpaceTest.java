@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogSpaceTest {
 
     private static final long SHORT_BYTES = 256 << 10;
-    private static final long FULL_BYTES = 4 << 20;
+    private static final long FULL_BYTES = 2 << 20;
     private static final Options OPTIONS = Options.builder().segmentBytes(FULL_BYTES).build();
 
     /** Small enough to be stored in tables. */
@@ -77,7 +77,7 @@ class LogSpaceTest {
     void compact_openStore_leavesAShortSegmentUntilWritesResume() throws IOException {
         try (LogKV db = open()) {
             fillIntoFullSegment(db, VALUE_BYTES);
-            put(db, 2_000, VALUE_BYTES); // enough for the next segment to be prepared
+            put(db, 1_000, VALUE_BYTES); // enough for the next segment to be prepared
 
             db.compact();
             assertThat(sizes(store(), ".log")).containsExactly(SHORT_BYTES);
@@ -90,7 +90,7 @@ class LogSpaceTest {
 
     /** The last segment is either too empty to stay in the value log, or just full enough. */
     @ParameterizedTest
-    @ValueSource(ints = {300, 650})
+    @ValueSource(ints = {150, 325})
     void compact_largeValues_leavesLittleMoreThanTheirSize(int more) throws IOException {
         try (LogKV db = open()) {
             fillIntoFullSegment(db, 4_000);
