@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Durability;
+import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
@@ -12,6 +13,8 @@ import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,6 +174,23 @@ class IdleStoreTest {
         store.scheduler().advance(2 * MINUTE_MILLIS);
 
         assertThat(store.db().stats().freeBytes()).isGreaterThan(14 << 20);
+    }
+
+    @Test
+    void put_afterReopeningALargeStore_skipsSegmentSizes() {
+        for (int i = 0; i < 50; i++) {
+            store.db().put(key(i), new byte[100_000]);
+        }
+        store.db().close();
+
+        try (LogKV db = SimulatedStore.open(fs, Options.defaults(), SEED, store.clock()).db()) {
+            Set<Long> sizes = new LinkedHashSet<>();
+            for (int i = 0; i < 15; i++) {
+                db.put(key(i), new byte[100_000]);
+                sizes.add(db.stats().segments().getLast().capacityBytes());
+            }
+            assertThat(sizes).containsExactly(256L << 10, 1L << 20, 4L << 20);
+        }
     }
 
     private void writeLittle() {

@@ -33,6 +33,9 @@ public final class DiskBudget implements SegmentSupply.Space {
     /** Disk space counts as low if writes would be refused within this many more segments. */
     private static final int SHORT_SEGMENTS = 4;
 
+    /** Segments grow faster while the store is this many times as large as one of them. */
+    private static final int LARGE_STORE_SEGMENTS = 4;
+
     /** The sizes that derive from a version, cached because they take time for each table. */
     private record Sizes(Version version, long tableBytes, long valueBytes, long editBytes) {}
 
@@ -150,7 +153,12 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     @Override
     public long fullSegmentBytes(long previousBytes) throws IOException {
-        return SegmentSizes.after(previousBytes, options.segmentBytes(), bytes());
+        // A large store that was closed with a short segment skips every other size.
+        long basis =
+                storeBytes() / LARGE_STORE_SEGMENTS >= previousBytes
+                        ? 2 * previousBytes
+                        : previousBytes;
+        return SegmentSizes.after(basis, options.segmentBytes(), bytes());
     }
 
     @Override
