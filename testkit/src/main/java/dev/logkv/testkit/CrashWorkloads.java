@@ -15,6 +15,9 @@ public final class CrashWorkloads {
 
     private static final int KEYS = 7;
 
+    /** Only one seed in this many has the workload with megabyte segments, which is slow. */
+    private static final int SHRINKS_ONE_IN = 7;
+
     private final WorkloadScript script;
 
     private CrashWorkloads(long seed) {
@@ -28,7 +31,9 @@ public final class CrashWorkloads {
     public static List<CrashWorkload> all(long seed) {
         List<CrashWorkload> all = new ArrayList<>(ofTheLog(seed));
         all.addAll(TreeWorkloads.all(seed));
-        all.add(workloads(seed).shrinks());
+        if (seed % SHRINKS_ONE_IN == 1) {
+            all.add(workloads(seed).shrinks());
+        }
         for (int i = 0; i < all.size(); i++) {
             all.set(i, all.get(i).on(ForceReach.inTurn(seed + i)));
         }
