@@ -67,6 +67,34 @@ class CompressionArgumentTest {
     }
 
     @Test
+    void none_besideALargerCompressedTable_isKeptByLaterCommands() throws IOException {
+        importRows(500, "--compression=lz4");
+        importRows(1, "--compression=none");
+
+        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.NONE);
+    }
+
+    @Test
+    void compact_withAnotherCompression_convertsTablesAndLargeValues() throws IOException {
+        importRows(500);
+        run("put", store, "large", TEXT.repeat(100));
+        run("compact", store);
+        String content = run("export", store);
+        long plainBytes = tree().bytes();
+
+        run("compact", store, "--compression=lz4");
+        run("compact", store);
+        assertThat(tree().bytes() + tree().valueBytes()).isLessThan(plainBytes / 3);
+        assertThat(tree().valueSegments()).isEmpty();
+        assertThat(run("export", store)).isEqualTo(content);
+
+        run("compact", store, "--compression=none");
+        assertThat(tree().compressionRatio()).isBetween(0.8, 1.0);
+        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.NONE);
+        assertThat(run("export", store)).isEqualTo(content);
+    }
+
+    @Test
     void embeddedServer_withoutAChoice_keepsTheStoresCompression() throws IOException {
         importRows(5, "--compression=lz4");
 
