@@ -15,9 +15,6 @@ import java.util.OptionalLong;
 /** Infers from a store's tables with which compression it was last written. */
 public final class StoredCompression {
 
-    /** In this format, a table without a compressible block does not record its compressor. */
-    private static final int FIRST_VERSION = 1;
-
     private record Found(long number, long bytes, int version, boolean isLz4) {}
 
     private StoredCompression() {}
@@ -27,14 +24,17 @@ public final class StoredCompression {
         return isLz4(intactTables(directory)) ? Compression.LZ4 : Compression.NONE;
     }
 
-    /** The newest table decides, unless the largest was compressed in the first format. */
+    /**
+     * The newest table decides, unless the largest was compressed in format version 1, in which a
+     * table without a compressible block does not record its compressor.
+     */
     private static boolean isLz4(List<Found> tables) {
         if (tables.isEmpty()) {
             return false;
         }
         Found newest = Collections.max(tables, Comparator.comparingLong(Found::number));
         Found largest = Collections.max(tables, Comparator.comparingLong(Found::bytes));
-        return newest.isLz4() || (largest.isLz4() && largest.version() == FIRST_VERSION);
+        return newest.isLz4() || (largest.isLz4() && largest.version() == TableHeader.PLAIN);
     }
 
     /** Skips tables that are unfinished or corrupt, or that a running writer has just deleted. */
