@@ -1,5 +1,7 @@
 package dev.logkv;
 
+import java.util.function.IntUnaryOperator;
+
 /**
  * The service provider interface for compressing table blocks. The engine has no built-in
  * compressor. It finds implementations with {@link java.util.ServiceLoader}, in modules such as
@@ -42,4 +44,18 @@ public interface BlockCompressor {
      * @throws RuntimeException if the output is not exactly {@code targetBytes} bytes long
      */
     void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes);
+
+    /**
+     * Like {@link #decompress}, for a get, which needs a block only up to its entry. The default
+     * implementation decompresses everything at once.
+     *
+     * @return a function that continues until at least the given number of bytes is in {@code
+     *     target}, and returns how many are. One thread calls it, each time with a number that
+     *     exceeds the last result and is at most {@code targetBytes}
+     */
+    default IntUnaryOperator decompressOnDemand(
+            byte[] source, int sourceBytes, byte[] target, int targetBytes) {
+        decompress(source, sourceBytes, target, targetBytes);
+        return _ -> targetBytes;
+    }
 }

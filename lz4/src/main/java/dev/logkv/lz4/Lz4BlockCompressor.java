@@ -2,6 +2,7 @@ package dev.logkv.lz4;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Compresses table blocks in the LZ4 block format. Applications need not call it: the engine loads
@@ -23,6 +24,12 @@ public final class Lz4BlockCompressor implements BlockCompressor {
 
     @Override
     public void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        Lz4Decoder.decode(source, sourceBytes, target, targetBytes);
+        new Lz4Decoder(source, sourceBytes, target, targetBytes).decode(targetBytes);
+    }
+
+    @Override
+    public IntUnaryOperator decompressOnDemand(
+            byte[] source, int sourceBytes, byte[] target, int targetBytes) {
+        return new Lz4Decoder(source, sourceBytes, target, targetBytes)::decode;
     }
 }

@@ -9,23 +9,44 @@ import static dev.logkv.lz4.Lz4Format.copy16;
 /**
  * Decodes an LZ4 block. Most literal runs and matches are short, so it copies them as a fixed
  * number of words, without a loop; the next sequence overwrites the excess. Any input is safe:
- * every access is bounds-checked, and a match can refer only to bytes that this call has produced.
+ * every access is bounds-checked, and a match can refer only to bytes that it has produced. Not
+ * thread-safe.
  */
 final class Lz4Decoder {
     private static final int SHORT_COPY = 16;
 
-    private Lz4Decoder() {}
+    private final byte[] source;
+    private final int sourceBytes;
+    private final byte[] target;
+    private final int targetBytes;
+
+    // Where the next sequence starts.
+    private int nextIn;
+    private int nextOut;
 
     /**
-     * Decodes the first {@code sourceBytes} of an array into exactly {@code targetBytes}.
+     * Prepares to decode the first {@code sourceBytes} of an array into exactly {@code
+     * targetBytes}.
+     */
+    Lz4Decoder(byte[] source, int sourceBytes, byte[] target, int targetBytes) {
+        this.source = source;
+        this.sourceBytes = sourceBytes;
+        this.target = target;
+        this.targetBytes = targetBytes;
+    }
+
+    /**
+     * Continues until some bytes are decoded, and returns how many are. It must not be called again
+     * once that is all of them.
      *
      * @throws IllegalArgumentException if the input is malformed or has another length
      * @throws IndexOutOfBoundsException if the input ends within a sequence
      */
-    static void decode(byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        int in = 0;
-        int out = 0;
-        while (true) {
+    int decode(int wantedBytes) {
+        int in = nextIn;
+        int out = nextOut;
+        int stop = wantedBytes < targetBytes ? wantedBytes : Integer.MAX_VALUE;
+        while (out < stop) {
             int token = source[in++] & 0xff;
             int literals = token >>> FIELD_BITS;
             if (literals < FIELD_MAX
@@ -34,7 +55,7 @@ final class Lz4Decoder {
                 copy16(source, in, target, out);
             } else {
                 if (literals == FIELD_MAX) {
-                    int more = length(source, in, targetBytes);
+                    int more = length(in);
                     in += more / LENGTH_BYTE_MAX + 1;
                     literals += more;
                 }
@@ -42,20 +63,22 @@ final class Lz4Decoder {
                 System.arraycopy(source, in, target, out, literals);
                 if (in + literals == sourceBytes) {
                     require(out + literals == targetBytes);
-                    return;
+                    return targetBytes;
                 }
             }
             in += literals;
             out += literals;
 
+            // A length byte follows about as often as not, so a branch on it would be mispredicted.
             int distance = (source[in] & 0xff) | (source[in + 1] & 0xff) << Byte.SIZE;
-            in += Short.BYTES;
-            int match = (token & FIELD_MAX) + MATCH_MIN;
-            if (match == FIELD_MAX + MATCH_MIN) {
-                int more = length(source, in, targetBytes);
-                in += more / LENGTH_BYTE_MAX + 1;
-                match += more;
+            int isLong = ((token & FIELD_MAX) + 1) >>> FIELD_BITS;
+            int more = source[in + Short.BYTES] & 0xff & -isLong;
+            in += Short.BYTES + isLong;
+            if (more == LENGTH_BYTE_MAX) {
+                more = length(in - 1);
+                in += more / LENGTH_BYTE_MAX;
             }
+            int match = (token & FIELD_MAX) + MATCH_MIN + more;
             int from = out - distance;
             if (distance >= Long.BYTES
                     && match <= 2 * SHORT_COPY
@@ -64,18 +87,21 @@ final class Lz4Decoder {
                 copy16(target, from + SHORT_COPY, target, out + SHORT_COPY);
             } else {
                 require(distance > 0 && match <= targetBytes - out);
-                repeat(target, from, out, out + match);
+                repeat(from, out, out + match);
             }
             out += match;
         }
+        nextIn = in;
+        nextOut = out;
+        return out;
     }
 
     /** Returns the sum of the length bytes at an index. */
-    private static int length(byte[] source, int from, int limit) {
+    private int length(int from) {
         int sum = 0;
         int at = from;
         while (source[at] == (byte) LENGTH_BYTE_MAX) {
-            require(sum < limit);
+            require(sum < targetBytes);
             sum += LENGTH_BYTE_MAX;
             at++;
         }
@@ -83,7 +109,7 @@ final class Lz4Decoder {
     }
 
     /** Copies a match that may overlap its own output, in pieces that double in length. */
-    private static void repeat(byte[] target, int from, int start, int end) {
+    private void repeat(int from, int start, int end) {
         for (int at = start; at < end; ) {
             int count = Math.min(at - from, end - at);
             System.arraycopy(target, from, target, at, count);

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockBuilder implements AutoCloseable {
 
+    /** A get steps through the entries of a packed block, so their number is limited too. */
+    private static final int PACKED_ENTRIES_MAX = 48;
+
     private final FileOutput output;
     private final IndexBuilder index;
     private final @Nullable BlockPacker packer;
@@ -35,7 +38,9 @@ final class BlockBuilder implements AutoCloseable {
      * none.
      */
     boolean needsNewBlock(long entryBytes) {
-        return entries == 0 || output.sectionBytes() + entryBytes > blockBytes;
+        return entries == 0
+                || (packer != null && entries == PACKED_ENTRIES_MAX)
+                || output.sectionBytes() + entryBytes > blockBytes;
     }
 
     /**

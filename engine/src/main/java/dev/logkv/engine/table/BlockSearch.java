@@ -263,7 +263,7 @@ final class BlockSearch {
         byte[] stored = Bytes.copy(file, start, storedBytes);
         int checksum = StoredChecksum.of(stored);
         try {
-            PackedBlock.Size size = new PackedBlock(stored, compressor).size();
+            PackedBlock.Size size = new PackedBlock(stored, compressor, new byte[0]).size();
             return size.entries() == 0
                     ? null
                     : new Block(

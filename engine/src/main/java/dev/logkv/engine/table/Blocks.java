@@ -160,10 +160,14 @@ final class Blocks {
         touch(block);
         BlockCompressor algorithm = compressorOf(block);
         byte[] stored = stored(block);
+        byte[] scratch = ScratchArrays.take();
         try {
-            return new PackedBlock(stored, algorithm).search(bucket, key, sequenceMax, view);
+            return new PackedBlock(stored, algorithm, scratch)
+                    .search(bucket, key, sequenceMax, view);
         } catch (RuntimeException e) {
             throw malformed(block, e);
+        } finally {
+            ScratchArrays.give(scratch);
         }
     }
 
@@ -175,7 +179,9 @@ final class Blocks {
         byte[] plain;
         try {
             if (arePacked) {
-                plain = new PackedBlock(stored, algorithm).unpack(entries, dataBytes);
+                byte[] scratch = ScratchArrays.take();
+                plain = new PackedBlock(stored, algorithm, scratch).unpack(entries, dataBytes);
+                ScratchArrays.give(scratch);
             } else {
                 plain = new byte[dataBytes];
                 algorithm.decompress(stored, stored.length, plain, dataBytes);

@@ -6,11 +6,13 @@ import dev.logkv.engine.codec.Varlong;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import java.lang.foreign.MemorySegment;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Reads a compressed block of format version 2. Its entries are <i>packed</i> before compression:
  * their parts are grouped by kind, and each key omits the prefix that it shares with the previous
- * one. A lookup searches that form directly, and a cursor {@linkplain #unpack unpacks} it.
+ * one. A lookup searches that form directly, and decompresses it only up to its entry. A cursor
+ * {@linkplain #unpack unpacks} it.
  *
  * <pre>
  * stored := heads bytes, keys bytes, values bytes, compressed bytes: varints; compress(packed)
@@ -24,6 +26,9 @@ import java.lang.foreign.MemorySegment;
 final class PackedBlock {
     private static final int HEADER_NUMBERS = 4;
 
+    /** How far decompression runs ahead, so that it is not resumed for every key. */
+    private static final int STEP_BYTES = 128;
+
     /** The most bytes that precede the compressed ones. */
     static final int HEADER_BYTES_MAX = HEADER_NUMBERS * Varint.BYTES_MAX;
 
@@ -35,6 +40,11 @@ final class PackedBlock {
 
     private final int headsEnd;
     private final int keysEnd;
+    private final int valuesEnd;
+    private final IntUnaryOperator decompression;
+
+    /** The number of packed bytes that are decompressed so far. */
+    private int available;
 
     // The current entry. Each of its three parts ends where that of the next entry starts.
     private long sequence;
@@ -56,21 +66,22 @@ final class PackedBlock {
     record Size(int entries, int dataBytes) {}
 
     /**
-     * Decompresses a block.
+     * Starts to decompress a block.
      *
      * @param stored the block; overwritten
+     * @param scratch holds the packed bytes, if they fit; no result refers to it
      */
-    PackedBlock(byte[] stored, BlockCompressor compressor) {
+    PackedBlock(byte[] stored, BlockCompressor compressor, byte[] scratch) {
         bytes = stored;
         headsEnd = length();
         keysEnd = headsEnd + length();
-        int packedBytes = keysEnd + length();
+        valuesEnd = keysEnd + length();
         int compressedBytes = length();
-        require(packedBytes <= IndexLayout.COMPRESSED_BYTES_MAX);
+        require(valuesEnd <= IndexLayout.COMPRESSED_BYTES_MAX);
         require(at + compressedBytes == stored.length);
         System.arraycopy(stored, at, stored, 0, compressedBytes);
-        bytes = new byte[packedBytes];
-        compressor.decompress(stored, compressedBytes, bytes, packedBytes);
+        bytes = valuesEnd <= scratch.length ? scratch : new byte[valuesEnd];
+        decompression = compressor.decompressOnDemand(stored, compressedBytes, bytes, valuesEnd);
         suffixEnd = headsEnd;
         valueEnd = keysEnd;
     }
@@ -127,18 +138,28 @@ final class PackedBlock {
         return count;
     }
 
-    /** Puts the header and key in front of the current value, over bytes that were passed. */
+    /** Positions the view at a copy of the current operation. */
     private void assemble(byte[] key, Operation view) {
-        int start = value - key.length - (headerEnd - header);
-        System.arraycopy(bytes, header, bytes, start, headerEnd - header);
-        System.arraycopy(key, 0, bytes, value - key.length, key.length);
-        MemorySegment operation = MemorySegment.ofArray(bytes).asReadOnly();
-        require(Operation.tabledEndChecked(operation, start, valueEnd) == valueEnd);
-        view.at(operation, start);
+        need(valueEnd);
+        byte[] copy = new byte[headerEnd - header + key.length + valueEnd - value];
+        int keyStart = append(header, headerEnd, copy, 0);
+        System.arraycopy(key, 0, copy, keyStart, key.length);
+        append(value, valueEnd, copy, keyStart + key.length);
+        MemorySegment operation = MemorySegment.ofArray(copy).asReadOnly();
+        require(Operation.tabledEndChecked(operation, 0, copy.length) == copy.length);
+        view.at(operation, 0);
+    }
+
+    /** Decompresses the packed bytes up to an index, or all that there are. */
+    private void need(int end) {
+        if (end > available && available < valuesEnd) {
+            available = decompression.applyAsInt(Math.min(end + STEP_BYTES, valuesEnd));
+        }
     }
 
     /** Returns the block in the {@linkplain EntryLayout plain layout}, which is left unchecked. */
     byte[] unpack(int entries, int dataBytes) {
+        need(valuesEnd);
         byte[] plain = new byte[dataBytes];
         int entriesEnd = dataBytes - entries * EntryLayout.OFFSET_BYTES;
         int offsets = entriesEnd;
@@ -165,6 +186,7 @@ final class PackedBlock {
 
     /** Counts the entries and their bytes, for a block that has lost its descriptor. */
     Size size() {
+        need(valuesEnd);
         int entries = 0;
         int dataBytes = 0;
         while (next()) {
@@ -178,9 +200,10 @@ final class PackedBlock {
 
     private boolean next() {
         if (headerEnd == headsEnd) {
-            require(suffixEnd == keysEnd && valueEnd == bytes.length);
+            require(suffixEnd == keysEnd && valueEnd == valuesEnd);
             return false;
         }
+        need(headsEnd);
         at = headerEnd;
         long delta = number();
         sequence = (sequence + ((delta >>> 1) ^ -(delta & 1))) & Long.MAX_VALUE;
@@ -192,6 +215,7 @@ final class PackedBlock {
         int valueBytes = OperationKind.hasValue(kind) ? (int) number() : 0;
         headerEnd = at + (OperationKind.expires(kind) ? Long.BYTES : 0);
 
+        need(suffixEnd + Varlong.BYTES_MAX + keyBytes);
         at = suffixEnd;
         sharedBytes = length();
         suffix = at;
@@ -203,7 +227,7 @@ final class PackedBlock {
                         && sharedBytes <= Math.min(previousKeyBytes, keyBytes)
                         && suffixEnd <= keysEnd
                         && valueEnd >= value
-                        && valueEnd <= bytes.length);
+                        && valueEnd <= valuesEnd);
         return true;
     }
 
