@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 public final class StoredChecksum {
 
     /** The chunk size: cheap to allocate, but large enough for an efficient checksum. */
-    private static final int PIECE_BYTES = 4 << 10;
+    public static final int PIECE_BYTES = 4 << 10;
 
     private StoredChecksum() {}
 
@@ -26,11 +26,15 @@ public final class StoredChecksum {
 
     /** Returns the checksum of a range of a mapping. */
     public static int of(MemorySegment bytes, long from, long length) {
+        return of(bytes, from, length, new byte[(int) Math.min(length, PIECE_BYTES)]);
+    }
+
+    /** Returns the checksum of a range of a mapping, copying it through the caller's buffer. */
+    public static int of(MemorySegment bytes, long from, long length, byte[] piece) {
         CRC32C crc = new CRC32C();
-        byte[] piece = new byte[(int) Math.min(length, PIECE_BYTES)];
         long done = 0;
         while (done < length) {
-            int count = (int) Math.min(length - done, PIECE_BYTES);
+            int count = (int) Math.min(length - done, piece.length);
             MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, from + done, piece, 0, count);
             crc.update(piece, 0, count);
             done += count;

@@ -37,6 +37,7 @@ public final class ValueOutput implements AutoCloseable {
     private final LongPredicate leaving;
     private final long logSegment;
     private final List<VersionChange.AddSegment> written = new ArrayList<>();
+    private final byte[] chunk = new byte[StoredChecksum.PIECE_BYTES];
     private @Nullable ValueSegmentWriter writer;
     private long finishedBytes;
     private boolean finished;
@@ -71,7 +72,7 @@ public final class ValueOutput implements AutoCloseable {
         } else {
             MemorySegment bytes = operation.bytes();
             long offset = operation.valueOffset();
-            int checksum = StoredChecksum.of(bytes, offset, operation.valueBytes());
+            int checksum = StoredChecksum.of(bytes, offset, operation.valueBytes(), chunk);
             if (logSegment == NO_SEGMENT) {
                 move(table, operation, sequence, bytes, offset, checksum);
             } else {
