@@ -1,5 +1,6 @@
 package dev.logkv;
 
+import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -49,12 +50,14 @@ public interface BlockCompressor {
      * Like {@link #decompress}, for a get, which needs a block only up to its entry. The default
      * implementation decompresses everything at once.
      *
+     * @param target may contain an earlier block
      * @return a function that continues until at least the given number of bytes is in {@code
      *     target}, and returns how many are. One thread calls it, each time with a number that
      *     exceeds the last result and is at most {@code targetBytes}
      */
     default IntUnaryOperator decompressOnDemand(
             byte[] source, int sourceBytes, byte[] target, int targetBytes) {
+        Arrays.fill(target, 0, targetBytes, (byte) 0); // decompress gets a new array elsewhere
         decompress(source, sourceBytes, target, targetBytes);
         return _ -> targetBytes;
     }
