@@ -1,5 +1,10 @@
 package dev.logkv.engine.compaction;
 
+import dev.logkv.engine.log.values.ValueSegment;
+import dev.logkv.engine.log.RecordFormat;
+import dev.logkv.engine.entry.SegmentId;
+import dev.logkv.engine.entry.Operation;
+
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.table.CompressionTrial;
@@ -38,23 +43,53 @@ public record Recompression(Set<Long> tables, Set<Long> segments) {
                         .collect(Collectors.toUnmodifiableSet()),
                 version.segments().stream()
                         .map(SegmentMeta::id)
-                        .filter(id -> shrinks(files.segment(id).bytes(), trial))
+                        .filter(id -> shrinks(files.segment(id), trial))
                         .collect(Collectors.toUnmodifiableSet()));
     }
 
-    private static boolean shrinks(MemorySegment file, CompressionTrial trial) {
-        long bytes = file.byteSize() - SegmentHeader.BYTES;
-        long samples = Math.clamp(bytes / CompressionTrial.SAMPLE_BYTES, 1, SAMPLES);
-        long part = bytes / samples;
+    /**
+     * Returns whether to empty a segment. Samples rule out most incompressible segments cheaply,
+     * but also shrink because of keys, or of values too large for a compressed block. Every manual
+     * compaction would copy such a segment again, so a value must confirm them, except in a log
+     * segment, which a rewrite never produces.
+     */
+    private static boolean shrinks(ValueSegment segment, CompressionTrial trial) {
+        MemorySegment file = segment.bytes();
         try {
             return MappedReads.settled(
                     () ->
-                            LongStream.range(0, samples)
-                                    .map(i -> SegmentHeader.BYTES + i * part)
-                                    .anyMatch(at -> trial.shrinks(file, at, part)));
+                            anySampleShrinks(file, trial)
+                                    && (SegmentId.isOfLog(segment.id())
+                                            || anyValueShrinks(file, trial)));
         } catch (InternalError unreadable) {
             return false; // the scrub reports it
         }
+    }
+
+    private static boolean anySampleShrinks(MemorySegment file, CompressionTrial trial) {
+        long bytes = file.byteSize() - SegmentHeader.BYTES;
+        long samples = Math.clamp(bytes / CompressionTrial.SAMPLE_BYTES, 1, SAMPLES);
+        long part = bytes / samples;
+        return LongStream.range(0, samples)
+                .map(i -> SegmentHeader.BYTES + i * part)
+                .anyMatch(at -> trial.shrinks(file, at, part));
+    }
+
+    /**
+     * Tries the records of a {@code .values} file, each of one put, up to the first malformed one.
+     */
+    private static boolean anyValueShrinks(MemorySegment file, CompressionTrial trial) {
+        Operation put = new Operation();
+        long at = SegmentHeader.BYTES + RecordFormat.HEADER_BYTES;
+        while (at < file.byteSize()
+                && Operation.tabledEndChecked(file, at, file.byteSize()) >= 0
+                && !put.at(file, at).isSeparated()) {
+            if (trial.shrinksInTable(put, file, put.valueOffset())) {
+                return true;
+            }
+            at = put.end() + RecordFormat.HEADER_BYTES;
+        }
+        return false;
     }
 
     /**

@@ -1,0 +1,45 @@
+package dev.logkv.testkit;
+
+import dev.logkv.Compression;
+import dev.logkv.Options;
+import java.util.SplittableRandom;
+
+/** Options and values for tests with compression. */
+public final class Compressed {
+    private static final int PATTERN_BYTES = 16;
+
+    private Compressed() {}
+
+    /** Returns the same options with another compression. */
+    public static Options with(Options options, Compression compression) {
+        return new Options(
+                options.durability(),
+                options.syncInterval(),
+                options.segmentBytes(),
+                options.memoryBudget(),
+                options.tableBytes(),
+                options.valueSeparationBytes(),
+                compression,
+                options.freeSpaceFloor(),
+                options.stallTimeout(),
+                options.eventListener(),
+                options.resources(),
+                options.expiryClock());
+    }
+
+    /** Returns random bytes; for half of the seeds they repeat, so that they compress. */
+    public static byte[] mixedValue(long seed, int length) {
+        SplittableRandom random = new SplittableRandom(seed);
+        byte[] value = new byte[length];
+        random.nextBytes(value);
+        return random.nextBoolean() ? repeating(value) : value;
+    }
+
+    /** Overwrites a value with repetitions of its first bytes, and returns it. */
+    public static byte[] repeating(byte[] value) {
+        for (int i = PATTERN_BYTES; i < value.length; i++) {
+            value[i] = value[i - PATTERN_BYTES];
+        }
+        return value;
+    }
+}
