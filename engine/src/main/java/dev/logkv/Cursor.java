@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *       throws an {@link InternalError} in the thread that accessed them.
  * </ul>
  *
+ * <p>They may also return heap segments, as they do for compressed tables. Those have no native
+ * address.
+ *
  * <p>Every method that reads throws {@link LogKVException.Io} on a disk failure. Once {@link #next}
  * has thrown any exception, the cursor cannot advance; open a new one.
  */

@@ -1,5 +1,8 @@
 package dev.logkv.testkit;
 
+import dev.logkv.Options;
+import dev.logkv.Compression;
+
 import dev.logkv.LogKV;
 import dev.logkv.Verification;
 import dev.logkv.engine.fs.DiskFileSystem;
@@ -71,6 +74,10 @@ public final class GoldenStore {
 
     /** Opens the store on a virtual clock that starts at the time it was archived. */
     public LogKV open() {
+        return open(kind.options());
+    }
+
+    private LogKV open(Options options) {
         Environment environment =
                 new Environment(
                         new DiskFileSystem(),
@@ -78,7 +85,7 @@ public final class GoldenStore {
                         clock,
                         new SecureRandom(),
                         Arena::allocate);
-        return StoreOpener.open(environment, directory, kind.options());
+        return StoreOpener.open(environment, directory, options);
     }
 
     /**
@@ -116,6 +123,19 @@ public final class GoldenStore {
             check(store);
             age();
             check(store);
+            store.compact();
+            check(store);
+        }
+        checkSound();
+    }
+
+    /**
+     * Compacts the store with a compression, and compares it with the model.
+     *
+     * @throws AssertionError at the first difference
+     */
+    public void convert(Compression compression) {
+        try (LogKV store = open(Compressed.with(kind.options(), compression))) {
             store.compact();
             check(store);
         }

@@ -19,12 +19,13 @@ public record ModelOptions(Options options, TreeShape shape) {
 
     private static final long MEMORY_BUDGET_MIN = 1 << 20;
 
-    /**
-     * Returns the configurations to compare.
-     *
-     * @param lz4 whether LZ4 is available
-     */
-    public static List<ModelOptions> sets(boolean lz4) {
+    /** Returns the configurations that have a compression. */
+    public static List<ModelOptions> sets(Compression compression) {
+        return sets().stream().filter(set -> set.options.compression() == compression).toList();
+    }
+
+    /** Returns the configurations to compare. */
+    public static List<ModelOptions> sets() {
         Durability buffered = Durability.BUFFERED;
         Durability sync = Durability.SYNC;
         List<ModelOptions> sets = new ArrayList<>();
@@ -37,10 +38,10 @@ public record ModelOptions(Options options, TreeShape shape) {
         sets.add(of(LARGE_SEGMENT_BYTES, buffered, new TreeShape(4 << 10, 2, 4, 256)));
         sets.add(of(LARGE_SEGMENT_BYTES, sync, new TreeShape(1 << 20, 3, 1, 4096)));
         sets.add(of(16 << 10, buffered, TreeShape.of(64 << 10)));
-        if (lz4) {
-            sets.add(compressed(of(4 << 10, buffered, new TreeShape(4 << 10, 2, 3, 256))));
-            sets.add(compressed(of(16 << 10, sync, new TreeShape(16 << 10, 2, 1, 2048))));
-        }
+
+        sets.add(compressed(of(4 << 10, buffered, new TreeShape(4 << 10, 2, 3, 256))));
+        sets.add(compressed(of(16 << 10, sync, new TreeShape(16 << 10, 2, 1, 2048))));
+
         return sets;
     }
 
@@ -63,17 +64,7 @@ public record ModelOptions(Options options, TreeShape shape) {
     }
 
     private static ModelOptions compressed(ModelOptions set) {
-        Options plain = set.options;
-        Options options =
-                Options.builder()
-                        .segmentBytes(plain.segmentBytes())
-                        .durability(plain.durability())
-                        .tableBytes(plain.tableBytes())
-                        .memoryBudget(plain.memoryBudget())
-                        .valueSeparationBytes(plain.valueSeparationBytes())
-                        .compression(Compression.LZ4)
-                        .build();
-        return new ModelOptions(options, set.shape);
+        return new ModelOptions(Compressed.with(set.options, Compression.LZ4), set.shape);
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -298,9 +297,7 @@ final class ModelWrites {
     }
 
     private static byte[] value(int bytes, long seed) {
-        byte[] value = new byte[bytes];
-        new SplittableRandom(seed).nextBytes(value);
-        return value;
+        return Compressed.mixedValue(seed, bytes);
     }
 
     private void acknowledged(Safety safety) {

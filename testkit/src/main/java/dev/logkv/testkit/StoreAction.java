@@ -1,5 +1,7 @@
 package dev.logkv.testkit;
 
+import dev.logkv.Compression;
+
 import dev.logkv.Durability;
 import java.util.List;
 
@@ -44,6 +46,9 @@ public sealed interface StoreAction {
 
     /** Releases all snapshots, then closes and reopens the store. */
     record Reopen() implements StoreAction {}
+
+    /** Sets the compression with which the store is opened from now on. */
+    record Configure(Compression compression) implements StoreAction {}
 
     /** Advances virtual time and runs the background work that becomes due. */
     record Pass(long millis) implements StoreAction {}

@@ -27,13 +27,14 @@ public final class StoreDriver {
 
     private final StoreLocation location;
     private final History history;
-    private final Options options;
+
     private final TreeShape shape;
     private final long seed;
     private final VirtualClock clock;
     private final MemoryAllocator memory;
     private final GroupSubmitter submitter;
     private final List<HeldSnapshot> held = new ArrayList<>();
+    private Options options;
     private @Nullable SimulatedStore store;
 
     public StoreDriver(
@@ -104,6 +105,7 @@ public final class StoreDriver {
                 close();
                 open();
             }
+            case StoreAction.Configure to -> options = Compressed.with(options, to.compression());
             case StoreAction.Pass pass -> pass(pass.millis());
         }
     }

@@ -1,5 +1,7 @@
 package dev.logkv.testkit;
 
+import dev.logkv.Compression;
+
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
@@ -50,7 +52,8 @@ public final class TreeWorkloads {
                 new TreeWorkloads(seed, 24).largeValuesInSteps(),
                 new TreeWorkloads(seed, 9).copies(),
                 new TreeWorkloads(seed, 60).drainedQueue(),
-                new TreeWorkloads(seed, 40).expiredTimers());
+                new TreeWorkloads(seed, 40).expiredTimers(),
+                new TreeWorkloads(seed, 12).conversions());
     }
 
     private CrashWorkload flushes() {
@@ -254,6 +257,32 @@ public final class TreeWorkloads {
         }
         script.add(new StoreAction.Compact());
         return script.workload("large values in steps", FINE, 4, 256);
+    }
+
+    /** Turns compression on and off, so that large values move into the tables and out again. */
+    private CrashWorkload conversions() {
+        putMixedValues();
+        reopenWith(Compression.LZ4);
+        script.add(new StoreAction.Compact());
+        script.add(new StoreAction.Hold());
+        putMixedValues();
+        script.add(new StoreAction.Scan());
+        reopenWith(Compression.NONE);
+        script.add(new StoreAction.Compact());
+        return script.workload("compressed and converted", STEEP, 5, 128);
+    }
+
+    /** Flushes small values, and large ones of which only some compress. */
+    private void putMixedValues() {
+        script.putCompressible(3, 550, 950);
+        script.putAll(2, script.either(), 550, 950);
+        script.putCompressible(3, 50, 200);
+        script.add(new StoreAction.Flush());
+    }
+
+    private void reopenWith(Compression compression) {
+        script.add(new StoreAction.Configure(compression));
+        script.add(new StoreAction.Reopen());
     }
 
     /** A flushed backlog is deleted in runs, which scans skip and later puts insert into. */

@@ -96,6 +96,14 @@ public final class WorkloadScript {
         }
     }
 
+    /** Adds buffered puts whose values compress. */
+    public void putCompressible(int count, int bytesMin, int bytesMax) {
+        for (int i = 0; i < count; i++) {
+            byte[] value = Compressed.repeating(Change.bytes(text(number(bytesMin, bytesMax))));
+            actions.add(StoreAction.write(Change.put(key(), Change.text(value)), BUFFERED));
+        }
+    }
+
     public List<Change> changes(int count, int bytesMin, int bytesMax) {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -1,28 +1,28 @@
 package dev.logkv.engine.table;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares table format version 1 with its golden file. The golden file never changes after a
- * release, so a failure here means that the format has changed.
+ * Compares the table formats with their golden files. Those never change after a release, so a
+ * failure here means that the format has changed.
  */
 @Tag("text")
 class GoldenTableTest {
 
-    private static final String GOLDEN = "/golden/table-v1.table";
     private static final TableSettings SETTINGS = TableFixture.settings(256, null);
 
     private final TableFixture tables = new TableFixture();
@@ -35,12 +35,23 @@ class GoldenTableTest {
     @Test
     void write_theSameEntries_givesTheSameBytes() throws IOException {
         tables.write(SmallTable.NUMBER, SETTINGS, SmallTable.entries(), SmallTable.deletions());
-        assertThat(hex(tables.read(SmallTable.NUMBER))).isEqualTo(hex(golden()));
+        assertThat(hex(tables.read(SmallTable.NUMBER))).isEqualTo(hex(SampleTable.V1.bytes()));
     }
 
+    /** Not with LZ4, whose encoder is free to choose other matches. */
     @Test
-    void open_goldenFile_readsWhatWasWritten() throws IOException {
-        restore();
+    void write_theSameEntriesCompressed_givesTheSameBytes() throws IOException {
+        TableSettings settings = TableFixture.settings(256, new ZeroRuns());
+        tables.write(SmallTable.NUMBER, settings, SmallTable.entries(), SmallTable.deletions());
+
+        assertThat(hex(tables.read(SmallTable.NUMBER)))
+                .isEqualTo(hex(SampleTable.V2_ZERO_RUNS.bytes()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void open_goldenFile_readsWhatWasWritten(SampleTable sample) throws IOException {
+        restore(sample);
         Table table = tables.open(SmallTable.NUMBER);
         table.verify();
         assertThat(table.hashSeed()).isEqualTo(TableFixture.HASH_SEED);
@@ -55,12 +66,7 @@ class GoldenTableTest {
 
     @Test
     void dump_goldenFile_saysItInWords() throws IOException {
-        restore();
-        StringBuilder out = new StringBuilder();
-        try (StoreFile file = tables.directory.open(TableFiles.name(SmallTable.NUMBER))) {
-            TableDump.dump(file, out);
-        }
-        assertThat(out)
+        assertThat(dump(SampleTable.V1))
                 .contains("000000000007.table: table 7, format version 1")
                 .contains("entries          44, of which tombstones 1, expiring 20")
                 .contains("expiry           2023-11-14T22:13:20Z to 2023-11-14T22:13:20.019Z")
@@ -75,6 +81,26 @@ class GoldenTableTest {
     }
 
     @Test
+    void dump_compressedGoldenFile_saysItInWords() throws IOException {
+        assertThat(dump(SampleTable.V2_LZ4))
+                .contains("000000000007.table: table 7, format version 2")
+                .contains("31: put bucket 1, key \"btc\", value of 7 bytes \"4411.31\"")
+                .contains("5: delete bucket 1, key \"eth\"")
+                .contains("expires 2023-11-14T22:13:20Z")
+                .contains("locator, 2 lines, 24 slots used")
+                .endsWith("every part is intact\n");
+    }
+
+    private String dump(SampleTable sample) throws IOException {
+        restore(sample);
+        StringBuilder out = new StringBuilder();
+        try (StoreFile file = tables.directory.open(TableFiles.name(SmallTable.NUMBER))) {
+            TableDump.dump(file, out);
+        }
+        return out.toString();
+    }
+
+    @Test
     void number_isInTheNameOfTablesOnly() {
         assertThat(TableFiles.number("000000000007.table")).hasValue(7);
         assertThat(TableFiles.number("000000000007.log")).isEmpty();
@@ -82,8 +108,8 @@ class GoldenTableTest {
         assertThat(TableFiles.number("000000000007.table.tmp")).isEmpty();
     }
 
-    private void restore() throws IOException {
-        byte[] golden = golden();
+    private void restore(SampleTable sample) throws IOException {
+        byte[] golden = sample.bytes();
         try (StoreFile file = tables.directory.create(TableFiles.name(SmallTable.NUMBER))) {
             MemorySegment bytes = tables.arena.allocate(golden.length);
             MemorySegment.copy(golden, 0, bytes, ValueLayout.JAVA_BYTE, 0, golden.length);
@@ -99,12 +125,5 @@ class GoldenTableTest {
             lines.add("%04x %s".formatted(at, line));
         }
         return lines;
-    }
-
-    private static byte[] golden() throws IOException {
-        try (InputStream in =
-                Objects.requireNonNull(GoldenTableTest.class.getResourceAsStream(GOLDEN))) {
-            return in.readAllBytes();
-        }
     }
 }

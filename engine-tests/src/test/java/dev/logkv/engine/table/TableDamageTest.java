@@ -1,11 +1,12 @@
 package dev.logkv.engine.table;
 
+import org.junit.jupiter.params.provider.EnumSource;
+
 import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.build.Effort;
@@ -54,9 +55,9 @@ class TableDamageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anyByte_changed_isAnErrorAndNeverAWrongAnswer(boolean compressed) throws IOException {
-        MemorySegment file = file(compressed ? new ZeroRuns() : null);
+    @EnumSource(names = {"V1", "V1_LZ4", "V2_LZ4"})
+    void anyByte_changed_isAnErrorAndNeverAWrongAnswer(SampleTable sample) {
+        MemorySegment file = file(sample);
         for (long at = 0; at < file.byteSize(); at += Effort.of(5, 1)) {
             byte before = file.get(Layouts.U8, at);
             for (byte flip : FLIPS) {
@@ -71,8 +72,8 @@ class TableDamageTest {
     }
 
     @Test
-    void fence_ofAnotherKeyThanItsSeparator_isDamageWithRightChecksumsToo() throws IOException {
-        MemorySegment file = file(null);
+    void fence_ofAnotherKeyThanItsSeparator_isDamageWithRightChecksumsToo() {
+        MemorySegment file = file(SampleTable.V1);
         TableFooter footer = open(file).footer();
         for (long block = 0; block < footer.blocks(); block++) {
             byte[] changed = file.toArray(Layouts.U8);
@@ -170,7 +171,11 @@ class TableDamageTest {
      */
     @Test
     void bytes_changedAfterTheyWereTrusted_areAnErrorWhereMemoryIsScarce() throws IOException {
-        tableFile(null);
+        tables.write(
+                SmallTable.NUMBER,
+                TableFixture.settings(BLOCK_BYTES, null),
+                entries,
+                SmallTable.deletions());
         int errors = 0;
         int errorsOfIndex = 0;
         try (StoreFile written = tables.directory.open(TableFiles.name(SmallTable.NUMBER))) {
@@ -222,8 +227,8 @@ class TableDamageTest {
     }
 
     @Test
-    void anyLength_butItsOwn_isCorruption() throws IOException {
-        byte[] file = tableFile(null);
+    void anyLength_butItsOwn_isCorruption() {
+        byte[] file = SampleTable.V1.bytes();
         for (int length = 0; length < file.length + 300; length++) {
             if (length != file.length) {
                 byte[] damaged = Arrays.copyOf(file, length);
@@ -239,8 +244,8 @@ class TableDamageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {TableHeader.BYTES, TableFooter.BYTES})
-    void newerVersion_isRefused(int headerBytes) throws IOException {
-        MemorySegment file = file(null);
+    void newerVersion_isRefused(int headerBytes) {
+        MemorySegment file = file(SampleTable.V1);
         long at = headerBytes == TableHeader.BYTES ? 0 : file.byteSize() - headerBytes;
         MemorySegment header = file.asSlice(at);
         header.set(Layouts.U16, 10, (short) (TableHeader.VERSION + 1));
@@ -251,8 +256,8 @@ class TableDamageTest {
     }
 
     @Test
-    void tableOfAnotherStoreOrNumber_isRefused() throws IOException {
-        MemorySegment file = file(null);
+    void tableOfAnotherStoreOrNumber_isRefused() {
+        MemorySegment file = file(SampleTable.V1);
         String name = TableFiles.name(SmallTable.NUMBER);
         assertThatThrownBy(() -> Table.of(file, name, SmallTable.NUMBER, new UUID(1, 1), null))
                 .isInstanceOf(Corruption.class)
@@ -262,20 +267,11 @@ class TableDamageTest {
                 .hasMessageContaining("expected file number 8");
     }
 
-    private MemorySegment file(@Nullable BlockCompressor compressor) throws IOException {
-        byte[] bytes = tableFile(compressor);
+    private MemorySegment file(SampleTable sample) {
+        byte[] bytes = sample.bytes();
         MemorySegment file = tables.arena.allocate(bytes.length);
         MemorySegment.copy(bytes, 0, file, ValueLayout.JAVA_BYTE, 0, bytes.length);
         return file;
-    }
-
-    private byte[] tableFile(@Nullable BlockCompressor compressor) throws IOException {
-        TableSettings settings = TableFixture.settings(BLOCK_BYTES, compressor);
-        tables.write(SmallTable.NUMBER, settings, entries, SmallTable.deletions());
-        byte[] bytes = tables.read(SmallTable.NUMBER);
-        assertThat(tables.open(SmallTable.NUMBER).footer().compression())
-                .isEqualTo(compressor == null ? 0 : compressor.id());
-        return bytes;
     }
 
     private static Table open(MemorySegment file) {

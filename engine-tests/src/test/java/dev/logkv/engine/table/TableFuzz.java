@@ -1,9 +1,10 @@
 package dev.logkv.engine.table;
 
+import java.util.stream.Stream;
+
 import static dev.logkv.build.Utf8.bytes;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Loss;
@@ -13,21 +14,17 @@ import dev.logkv.testkit.fuzz.FuzzFiles;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Fuzzes table reading: open, scans in both directions, lookups, verify, dump and salvage. If a
  * table passes verification, both scans and point lookups must find all of its entries.
  */
 public final class TableFuzz {
-
-    private static final int BLOCK_BYTES = 256;
 
     /** More entries than any input has; a cursor that exceeds this is in an endless loop. */
     private static final int ENTRIES_MAX = 1 << 16;
@@ -46,7 +43,7 @@ public final class TableFuzz {
                     "table",
                     TableFuzz.class,
                     TableFuzz::fuzzerTestOneInput,
-                    List.of(seed(null), seed(new ZeroRuns())));
+                    Stream.of(SampleTable.values()).map(SampleTable::bytes).toList());
 
     private TableFuzz() {}
 
@@ -177,19 +174,6 @@ public final class TableFuzz {
             }
         } catch (IllegalStateException e) {
             requireMissingCompressor(e);
-        }
-    }
-
-    private static byte[] seed(@Nullable BlockCompressor compressor) {
-        try (TableFixture tables = new TableFixture()) {
-            tables.write(
-                    SmallTable.NUMBER,
-                    TableFixture.settings(BLOCK_BYTES, compressor),
-                    SmallTable.entries(),
-                    SmallTable.deletions());
-            return tables.read(SmallTable.NUMBER);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.Compression;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.BlockCompressor;
@@ -38,7 +40,12 @@ class TableModelTest {
         RandomKeys keys = new RandomKeys(seed);
         fill(random, keys);
         int blockBytes = random.nextBoolean() ? 256 : random.nextInt(256, 32 << 10);
-        @Nullable BlockCompressor compressor = random.nextInt(3) == 0 ? new ZeroRuns() : null;
+        @Nullable BlockCompressor compressor =
+                switch (random.nextInt(4)) {
+                    case 0 -> new ZeroRuns();
+                    case 1 -> Compressors.of(Compression.LZ4);
+                    default -> null;
+                };
         try (TableFixture tables = new TableFixture()) {
             TableProperties written =
                     tables.write(

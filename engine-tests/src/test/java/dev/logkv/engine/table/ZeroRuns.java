@@ -1,5 +1,7 @@
 package dev.logkv.engine.table;
 
+import java.util.Arrays;
+
 import dev.logkv.BlockCompressor;
 
 /**
@@ -36,6 +38,7 @@ public final class ZeroRuns implements BlockCompressor {
 
     @Override
     public void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes) {
+        Arrays.fill(target, 0, targetBytes, (byte) 0);
         int to = 0;
         for (int from = 0; from < sourceBytes; from++) {
             if (source[from] != 0) {

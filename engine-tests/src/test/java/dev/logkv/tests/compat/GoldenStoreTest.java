@@ -1,5 +1,12 @@
 package dev.logkv.tests.compat;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.stream.Stream;
+import java.nio.file.Files;
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.logkv.Compression;
+
 import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +44,31 @@ class GoldenStoreTest {
             Path directory = root.resolve(String.valueOf(archive.getFileName()));
             GoldenStore.unpack(kind, archive, directory).checkLife();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLOSED, LZ4, 2", "LZ4, LZ4, 2", "LZ4, NONE, 1"})
+    void compact_storeOfARelease_convertsEveryTable(
+            GoldenKind kind, Compression compression, byte version) throws IOException {
+        for (Path archive : GoldenStore.archives(kind)) {
+            Path directory = root.resolve(String.valueOf(archive.getFileName()));
+            GoldenStore.unpack(kind, archive, directory).convert(compression);
+
+            assertThat(tableFormats(directory)).containsExactly(List.of(version, compression.id()));
+        }
+    }
+
+    /** Returns the format versions and compressions in the footers of a store's tables. */
+    private static Set<List<Byte>> tableFormats(Path directory) throws IOException {
+        Set<List<Byte>> formats = new HashSet<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".table")).toList()) {
+                byte[] table = Files.readAllBytes(file);
+                int footer = table.length - 256;
+                formats.add(List.of(table[footer + 10], table[footer + 192]));
+            }
+        }
+        return formats;
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.logkv.tests.corruption;
 
+import dev.logkv.testkit.Compressed;
+import dev.logkv.Compression;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Bucket;
@@ -43,13 +46,24 @@ final class CorruptibleStore implements AutoCloseable {
                     .eventListener(events::add)
                     .build();
     private final TreeShape shape;
+    private final boolean variesCompression;
     private long seed;
     private SimulatedStore store;
 
+    /**
+     * @param seed if it is even, the store is compressed, except after every third restart
+     */
     CorruptibleStore(TreeShape shape, long seed) {
+        this.variesCompression = seed % 2 == 0;
         this.shape = shape;
         this.seed = seed;
-        this.store = SimulatedStore.open(fs, options, shape, seed, clock);
+        this.store = open();
+    }
+
+    private SimulatedStore open() {
+        boolean isCompressed = variesCompression && seed % 3 != 0;
+        Compression compression = isCompressed ? Compression.LZ4 : Compression.NONE;
+        return SimulatedStore.open(fs, Compressed.with(options, compression), shape, seed, clock);
     }
 
     static byte[] key(int number) {
@@ -74,7 +88,8 @@ final class CorruptibleStore implements AutoCloseable {
 
     void reopen() {
         db().close();
-        store = SimulatedStore.open(fs, options, shape, ++seed, clock);
+        seed++;
+        store = open();
     }
 
     /** Closes the store and returns its files. */

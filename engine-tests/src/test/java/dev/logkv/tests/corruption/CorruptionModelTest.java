@@ -1,5 +1,7 @@
 package dev.logkv.tests.corruption;
 
+import dev.logkv.testkit.Compressed;
+
 import static dev.logkv.tests.corruption.CorruptibleStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -148,7 +150,7 @@ class CorruptionModelTest {
         private byte[] randomValue() {
             byte[] value = new byte[random.nextInt(20) == 0 ? 600 : 30];
             random.nextBytes(value);
-            return value;
+            return value[0] < 0 ? Compressed.repeating(value) : value;
         }
 
         private void write(String bucket) {

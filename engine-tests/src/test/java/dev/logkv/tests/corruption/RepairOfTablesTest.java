@@ -52,7 +52,15 @@ class RepairOfTablesTest {
     }
 
     private static List<DamagedStore> stores() throws IOException {
-        return List.of(SmallTrees.flushed(), SmallTrees.merged(), SmallTrees.separated());
+        return List.of(
+                SmallTrees.flushed(),
+                SmallTrees.merged(),
+                SmallTrees.separated(),
+                SmallTrees.compressed());
+    }
+
+    private static List<DamagedStore> withoutRangeDeletions() throws IOException {
+        return List.of(SmallTrees.merged(), SmallTrees.separated(), SmallTrees.compressed());
     }
 
     private static Set<String> tables(DamagedStore store) throws IOException {
@@ -158,7 +166,7 @@ class RepairOfTablesTest {
     /** Repair locates the index by its contents, so only range tombstones need the footer. */
     @Test
     void footerLost_dataIsFound_alsoWithoutAManifest() throws IOException {
-        for (DamagedStore store : List.of(SmallTrees.merged(), SmallTrees.separated())) {
+        for (DamagedStore store : withoutRangeDeletions()) {
             SortedMap<String, SortedMap<String, String>> whole = store.content();
             for (String name : tables(store)) {
                 byte[] content = store.content(name);
@@ -184,7 +192,7 @@ class RepairOfTablesTest {
     /** No checksum covers the blocks before the truncation, so the report has a doubt. */
     @Test
     void fileCutBeforeItsIndex_givesWhatLiesBeforeThat_withADoubt() throws IOException {
-        for (DamagedStore store : List.of(SmallTrees.merged(), SmallTrees.separated())) {
+        for (DamagedStore store : withoutRangeDeletions()) {
             SortedMap<String, SortedMap<String, String>> whole = store.content();
             for (String name : tables(store)) {
                 byte[] content = store.content(name);
@@ -211,17 +219,17 @@ class RepairOfTablesTest {
     @Test
     void fileCutWithinItsChecksums_damagedBlockBeforeThat_isLostAlone() throws IOException {
         int cuts = 0;
-        for (DamagedStore store : List.of(SmallTrees.merged(), SmallTrees.separated())) {
+        for (DamagedStore store : withoutRangeDeletions()) {
             for (String name : tables(store)) {
                 byte[] damaged = store.content(name).clone();
                 Parts parts = Parts.of(damaged);
                 ByteBuffer bytes = ByteBuffer.wrap(damaged).order(ByteOrder.LITTLE_ENDIAN);
                 int blocks = bytes.getInt(parts.footer() + 188);
                 int descriptors = parts.index() + 16 * blocks;
-                int entriesEnd =
-                        HEADER_BYTES
-                                + bytes.getInt(descriptors + 20)
-                                - Short.BYTES * bytes.getShort(descriptors + 28);
+                boolean isCompressed = bytes.get(descriptors + 30) != 0;
+                int offsetsBytes =
+                        isCompressed ? 0 : Short.BYTES * bytes.getShort(descriptors + 28);
+                int entriesEnd = HEADER_BYTES + bytes.getInt(descriptors + 16) - offsetsBytes;
                 damaged[entriesEnd - 1] ^= 1; // in a value, so lengths stay valid
                 Repaired uncut = store.repair(store.with(name, damaged));
                 for (int described = 1; described < blocks; described++) {

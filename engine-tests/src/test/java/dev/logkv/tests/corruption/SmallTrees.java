@@ -1,5 +1,8 @@
 package dev.logkv.tests.corruption;
 
+import dev.logkv.testkit.Compressed;
+import dev.logkv.Compression;
+
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
@@ -82,6 +85,20 @@ public final class SmallTrees {
         return DamagedStore.withTables(4, OPTIONS, shape, script.actions());
     }
 
+    /** Returns a store with compressed tables, which have large values and a value pointer. */
+    static DamagedStore compressed() throws IOException {
+        TreeShape shape = new TreeShape(64 << 10, 20, 1, 512);
+        WorkloadScript script = new WorkloadScript(7, 20);
+        script.putCompressible(8, 100, 300);
+        script.putCompressible(2, 550, 800);
+        script.put(BUFFERED, 550, 600);
+        script.add(new StoreAction.Flush());
+        script.putCompressible(4, 100, 300);
+        script.add(new StoreAction.Flush());
+        Options options = Compressed.with(OPTIONS, Compression.LZ4);
+        return DamagedStore.withTables(7, options, shape, script.actions());
+    }
+
     /** Returns a store with several log segments and no tables. */
     static DamagedStore logOnly() throws IOException {
         WorkloadScript script = new WorkloadScript(3, 12);
@@ -106,6 +123,6 @@ public final class SmallTrees {
     }
 
     static List<DamagedStore> all() throws IOException {
-        return List.of(flushed(), merged(), separated(), logOnly());
+        return List.of(flushed(), merged(), separated(), logOnly(), compressed());
     }
 }

@@ -51,7 +51,11 @@ public class TreeDamageTest {
     private static List<DamagedStore> stores() throws IOException {
         List<DamagedStore> stores =
                 new ArrayList<>(
-                        List.of(SmallTrees.flushed(), SmallTrees.merged(), SmallTrees.separated()));
+                        List.of(
+                                SmallTrees.flushed(),
+                                SmallTrees.merged(),
+                                SmallTrees.separated(),
+                                SmallTrees.compressed()));
         for (int seed = 10; OPENED_MIN > 0 && seed < 14; seed++) {
             stores.add(SmallTrees.merged(seed));
         }

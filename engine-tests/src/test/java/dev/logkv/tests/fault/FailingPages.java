@@ -1,5 +1,8 @@
 package dev.logkv.tests.fault;
 
+import dev.logkv.testkit.Compressed;
+import dev.logkv.Compression;
+
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Event;
@@ -65,24 +68,31 @@ final class FailingPages {
     /**
      * Creates stores and reads them while their files are truncated.
      *
-     * @param args the directory, the seed and the number of stores
+     * @param args the directory, the seed, the number of stores and the first one's compression;
+     *     the stores alternate
      */
     public static void main(String[] args) throws IOException {
         FailingPages pages = new FailingPages(Long.parseLong(args[1]));
         try (QuietLog _ = new QuietLog()) {
             for (int store = 0; store < Integer.parseInt(args[2]); store++) {
-                pages.run(Path.of(args[0], "store-" + store), store == 0);
+                Compression[] all = Compression.values();
+                int first = List.of(all).indexOf(Compression.valueOf(args[3]));
+                pages.run(
+                        Path.of(args[0], "store-" + store),
+                        all[(first + store) % all.length],
+                        store == 0);
             }
         }
         pages.out.println("failed " + pages.failures());
     }
 
-    private void run(Path directory, boolean first) throws IOException {
+    private void run(Path directory, Compression compression, boolean first) throws IOException {
         Options options =
                 Options.builder()
                         .segmentBytes(1 << 20)
                         .tableBytes(1 << 20)
                         .valueSeparationBytes(2_000)
+                        .compression(compression)
                         .eventListener(this::noteEvent)
                         .build();
         try (LogKV store = LogKV.open(directory, options)) {
@@ -271,12 +281,8 @@ final class FailingPages {
         return ByteBuffer.allocate(12).putInt(0x6b657900).putLong(key).array();
     }
 
-    /**
-     * Returns a value: mostly small, but sometimes several pages long and stored in the value log.
-     */
+    /** Returns a value: mostly small, but sometimes several pages long. Half of them compress. */
     private static byte[] value(int key) {
-        byte[] value = new byte[key % 50 == 0 ? 9_000 : key % 7 * 40 + 8];
-        new SplittableRandom(key).nextBytes(value);
-        return value;
+        return Compressed.mixedValue(key, key % 50 == 0 ? 9_000 : key % 7 * 40 + 8);
     }
 }

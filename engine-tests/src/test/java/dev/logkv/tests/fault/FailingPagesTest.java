@@ -1,5 +1,7 @@
 package dev.logkv.tests.fault;
 
+import org.junit.jupiter.params.provider.CsvSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.ChildJvm;
@@ -9,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a read of an unreadable memory-mapped page throws an I/O exception, rather than
@@ -36,8 +37,9 @@ class FailingPagesTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4"})
-    void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler) throws IOException {
+    @CsvSource({"-XX:TieredStopAtLevel=1, LZ4", "-XX:TieredStopAtLevel=4, NONE"})
+    void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler, String compression)
+            throws IOException {
         List<String> options = new ArrayList<>(COMPILED);
         options.add(compiler);
         options.add("-XX:ErrorFile=" + directory.resolve("crash.log"));
@@ -47,7 +49,8 @@ class FailingPagesTest {
                         options,
                         directory.toString(),
                         String.valueOf(SEED),
-                        String.valueOf(STORES))) {
+                        String.valueOf(STORES),
+                        compression)) {
             List<String> lines = child.limited(child::lines);
 
             assertThat(child.exitCode()).as("%s", lines).isZero();

@@ -75,8 +75,8 @@ public final class OperatorYear {
     /** Times before this one are ambiguous, because a wrong clock may also have shown them. */
     private long trustedFromMillis;
 
-    private OperatorYear(long seed) {
-        site = new YearSite(seed);
+    private OperatorYear(long seed, boolean variesCompression) {
+        site = new YearSite(seed, variesCompression);
         random = site.random;
         backups = new YearBackups(site);
         followers =
@@ -85,19 +85,19 @@ public final class OperatorYear {
                         .toList();
     }
 
-    /** Runs one year, and returns how often each outcome occurred. */
+    /** Runs one year without compression, and returns how often each outcome occurred. */
     public static Map<String, Integer> run(long seed) {
-        return run(seed, DAYS);
+        return run(seed, DAYS, false);
     }
 
     /** Runs the first days of a year. */
-    static Map<String, Integer> run(long seed, int dayCount) {
+    static Map<String, Integer> run(long seed, int dayCount, boolean variesCompression) {
         List<Incident> weighted =
                 Stream.of(Incident.values())
                         .flatMap(i -> Collections.nCopies(i.weight, i).stream())
                         .toList();
         List<Incident> days = new ArrayList<>();
-        OperatorYear year = new OperatorYear(seed);
+        OperatorYear year = new OperatorYear(seed, variesCompression);
         try {
             while (days.size() < dayCount) {
                 days.add(days.isEmpty() ? Incident.BACKUP : year.site.anyOf(weighted));

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link OperatorYear} for consecutive seeds. */
+/** Runs {@link OperatorYear} for consecutive seeds; the odd ones turn compression on and off. */
 class OperatorYearTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.year.seed", 1);
@@ -21,7 +21,8 @@ class OperatorYearTest {
         Map<String, Integer> outcomes = new TreeMap<>();
         try (QuietLog _ = new QuietLog()) {
             for (int i = 0; i < SEEDS; i++) {
-                OperatorYear.run(FIRST_SEED + i, DAYS)
+                long seed = FIRST_SEED + i;
+                OperatorYear.run(seed, DAYS, seed % 2 != 0)
                         .forEach((outcome, count) -> outcomes.merge(outcome, count, Integer::sum));
             }
         }

@@ -53,7 +53,7 @@ class StoreModelTest {
     /** The maximum number of runs to shrink a failure. */
     private static final int ATTEMPTS_MAX = 400;
 
-    private static final List<ModelOptions> SETS = ModelOptions.sets(true);
+    private static final List<ModelOptions> SETS = ModelOptions.sets();
 
     @Test
     void randomOperations_underEveryOptionSet_equalTheModelAndEachOther() throws Exception {

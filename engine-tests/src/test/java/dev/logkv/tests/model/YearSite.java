@@ -1,5 +1,8 @@
 package dev.logkv.tests.model;
 
+import dev.logkv.testkit.Compressed;
+import dev.logkv.Compression;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Codec;
@@ -56,9 +59,14 @@ final class YearSite {
     final Map<String, Integer> outcomes = new TreeMap<>();
 
     private final List<Directory> writerDirectories = new ArrayList<>();
+    private final boolean variesCompression;
     private SimulatedStore writer;
 
-    YearSite(long seed) {
+    /**
+     * @param variesCompression whether each open chooses a compression at random
+     */
+    YearSite(long seed, boolean variesCompression) {
+        this.variesCompression = variesCompression;
         random = new SplittableRandom(seed);
         start();
     }
@@ -87,12 +95,15 @@ final class YearSite {
     }
 
     SimulatedStore open(FileSystem files, Path path) {
+        long seed = random.nextLong();
+        Compression compression =
+                variesCompression && seed < 0 ? Compression.LZ4 : Compression.NONE;
         return SimulatedStore.open(
                 files,
                 path,
-                SmallTrees.OPTIONS,
+                Compressed.with(SmallTrees.OPTIONS, compression),
                 BackupFixture.SHAPE,
-                random.nextLong(),
+                seed,
                 clock,
                 Arena::allocate);
     }

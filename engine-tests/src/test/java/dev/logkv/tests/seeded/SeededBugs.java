@@ -26,6 +26,7 @@ public final class SeededBugs {
         all.addAll(ofLoads());
         all.addAll(YearBugs.all());
         all.addAll(SkipBugs.all());
+        all.addAll(ofCompression());
         return all;
     }
 
@@ -570,5 +571,22 @@ public final class SeededBugs {
                         copy.force();""",
                         "copy.allocate(bytes, target.length());",
                         "backups restored"));
+    }
+
+    /** Bugs in compressed tables. */
+    private static List<SeededBug> ofCompression() {
+        return List.of(
+                SeededBug.of(
+                        "a compressed block is not checked against its checksum",
+                        "table/Blocks.java",
+                        "if (actual != expected) {",
+                        "if (actual != actual) {",
+                        "damage of tables"),
+                SeededBug.of(
+                        "a get in a compressed table misses old versions in later blocks",
+                        "table/BlockLookup.java",
+                        "return found == Table.ABSENT ? findAfter(",
+                        "return found > Long.MAX_VALUE - 1 ? findAfter(",
+                        "compressed"));
     }
 }

@@ -1,5 +1,7 @@
 package dev.logkv.tests.seeded;
 
+import dev.logkv.Compression;
+
 import dev.logkv.engine.log.retention.HoldCrashTest;
 import dev.logkv.engine.log.tailing.BatchReaderModelTest;
 import dev.logkv.engine.store.StoreAccess;
@@ -41,6 +43,7 @@ import java.util.stream.IntStream;
  *   <li>{@code damage}, followed by {@code of the log}, {@code of tables}, {@code of values} or
  *       {@code of the manifest}
  *   <li>{@code model} or {@code transactions}, optionally preceded by {@code delete-heavy}
+ *   <li>{@code compressed}, the model with compression
  *   <li>{@code holds}, or {@code readers} for readers of the log
  *   <li>{@code backups}, followed by {@code made}, {@code deleted} or {@code restored}
  *   <li>{@code year}, followed by a seed
@@ -70,7 +73,8 @@ final class SmallSuite implements Consumer<String> {
                         CrashRun.of(workload(rest).on(ForceReach.WRITTEN), StoreAccess::submit);
                 case "faults" -> FaultSweep.allOf(workload(rest)).forEach(sweep -> sweep.run(1));
                 case "damage" -> damage(rest);
-                case "model" -> model();
+                case "model" -> model(Compression.NONE);
+                case "compressed" -> model(Compression.LZ4);
                 case "transactions" -> new TransactionHistory(SEED).run(TRANSACTIONS);
                 case "delete-heavy" -> deleteHeavy(rest);
                 case "holds" ->
@@ -122,9 +126,9 @@ final class SmallSuite implements Consumer<String> {
         }
     }
 
-    private static void model() {
+    private static void model(Compression compression) {
         RandomOperations operations = new RandomOperations(MODEL_SEED, false);
-        for (ModelOptions options : ModelOptions.sets(false)) {
+        for (ModelOptions options : ModelOptions.sets(compression)) {
             ModelRun.of(
                     new SimulatedEnvironment(MODEL_SEED, options.options(), options.shape()),
                     operations,
@@ -133,7 +137,7 @@ final class SmallSuite implements Consumer<String> {
     }
 
     private static void deleteHeavy(String suite) {
-        List<ModelOptions> sets = ModelOptions.sets(false);
+        List<ModelOptions> sets = ModelOptions.sets(Compression.NONE);
         for (int seed = 0; seed < DELETE_HEAVY_SEEDS; seed++) {
             ModelOptions options = sets.get(seed % sets.size());
             switch (suite) {
