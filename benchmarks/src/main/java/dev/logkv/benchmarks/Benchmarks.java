@@ -2,6 +2,7 @@ package dev.logkv.benchmarks;
 
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
+import dev.logkv.benchmarks.record.RecordCommand;
 import dev.logkv.benchmarks.server.ClusterCommand;
 import dev.logkv.benchmarks.server.ServerCommand;
 import dev.logkv.benchmarks.workload.Families;
@@ -34,7 +35,7 @@ public final class Benchmarks {
     static CommandLine commandLine() {
         CommandLine root = Preset.CUSTOM.command();
         Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
-        root.addSubcommand(new CommandLine(new RecordCommand()).setStopAtPositional(true));
+        root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());
         root.addSubcommand(ClusterCommand.commandLine());
         root.getCommandSpec().usageMessage().footer(footer());

@@ -1,10 +1,9 @@
 package dev.logkv.benchmarks;
 
-import java.util.HashMap;
+import dev.logkv.benchmarks.suite.OptionLine;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * A subcommand that runs the suite with its own option defaults.
@@ -26,7 +25,8 @@ record Preset(String name, String description, Map<String, String> defaults) {
             of(
                     "quick",
                     "The main workloads: 500,000 entries, one round. Takes minutes.",
-                    "--entries 500000 --warm-up 1 --seconds 10 --sustained 20 --rest 0 --workloads "
+                    "--entries 500000 --operations 125000 --warm-up 1 --seconds 10 --rest 0"
+                            + " --workloads "
                             + "fillrandom,cost after fill,readrandom,readmissing,readseq,readreverse,"
                             + "seek+50,overwrite,cost after overwrite,ycsb-a,ycsb-b,ycsb-c,ycsb-e,"
                             + "syncput-1,syncput-8,4k-fill,4k-read,4k-overwrite");
@@ -51,12 +51,12 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "Size and speed on trades as JSON, with and without LZ4, three rounds.",
                             "--workloads trades,index,documents --entries 800000 --rounds 3"
                                     + " --engines logkv-lz4,rocksdb-lz4,rocksdb-lz4-16k,logkv"
-                                    + " --warm-up 2 --seconds 2"),
+                                    + " --warm-up 1 --seconds 1"),
                     of(
                             "copies",
                             "Checkpoints, backups and a read-only second process during writes.",
                             "--workloads copies --engines logkv,rocksdb,lmdb --entries 2000000"
-                                    + " --spans 5 --span-seconds 2 --puts-per-second 50000"),
+                                    + " --puts-per-second 50000"),
                     of(
                             "load",
                             "Bulk loads of an empty store, sorted and in random order.",
@@ -67,53 +67,34 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "feed",
                             "What a change feed costs a writer.",
                             "--workloads feed --engines logkv --entries 1000000 --spans 6"
-                                    + " --span-seconds 4 --puts-per-second 0"),
+                                    + " --span-seconds 4"),
                     of(
                             "get-all",
                             "One getAll of 100 keys compared with 100 gets.",
-                            "--workloads get-all --engines logkv --operations 2000000 --spans 5"),
+                            "--workloads get-all --engines logkv --operations 2000000"),
                     of(
                             "many-stores",
                             "Threads, memory, disk space and CPU time of many idle stores.",
-                            "--workloads many-stores --engines logkv --stores 200"
+                            "--workloads many-stores --engines logkv"
                                     + " --span-seconds 6 --heap 256m"),
                     of(
                             "slow-device",
                             "JVM pauses during cold reads from a throttled disk. Needs root.",
                             "--workloads slow-device --engines logkv,rocksdb --entries 200000"
-                                    + " --span-seconds 8 --read-kib 1024 --heap 64m"),
+                                    + " --span-seconds 8 --heap 64m"),
                     of(
                             "syscalls",
                             "System calls of a writer in the steady state. Needs strace.",
                             "--workloads syscalls --engines logkv --entries 2000000"
                                     + " --operations 100000 --heap 512m"));
 
-    /** Options that a subcommand has only if it sets a default for them. */
-    private static final List<String> SPECIFIC =
-            List.of("--spans", "--span-seconds", "--puts-per-second", "--stores", "--read-kib");
-
-    /** Creates a preset from options written as on a command line; values may contain spaces. */
-    static Preset of(String name, String description, String options) {
-        var defaults = new HashMap<String, String>();
-        for (String option : options.split(" (?=--)")) {
-            String[] parts = option.split(" ", 2);
-            if (parts.length == 2) {
-                defaults.put(parts[0], parts[1]);
-            }
-        }
-        return new Preset(name, description, Map.copyOf(defaults));
+    private static Preset of(String name, String description, String options) {
+        return new Preset(name, description, OptionLine.parse(options));
     }
 
     CommandLine command() {
-        var command = new CommandLine(new SuiteCommand(equals(QUICK) ? 4 : 1));
-        CommandSpec spec = command.getCommandSpec().name(name);
-        spec.usageMessage().description(description);
-        SPECIFIC.stream()
-                .filter(option -> !defaults.containsKey(option))
-                .forEach(option -> spec.remove(spec.findOption(option)));
-        if (equals(HEADLINE)) {
-            spec.remove(spec.findOption("--fill-seconds"));
-        }
+        var command = new CommandLine(new SuiteCommand());
+        command.getCommandSpec().name(name).usageMessage().description(description);
         return command.setOverwrittenOptionsAllowed(true)
                 .setDefaultValueProvider(
                         argument ->

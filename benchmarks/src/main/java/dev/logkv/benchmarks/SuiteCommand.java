@@ -28,11 +28,12 @@ final class SuiteCommand implements Callable<Integer> {
     /** The budget for an engine's caches and buffers; every default-sized store fits into it. */
     private static final long MEMORY_BYTES = 2L << 30;
 
-    private final int entriesPerOperation;
-
     @Spec private CommandSpec spec;
 
-    @Option(names = "--engines", paramLabel = "A,B", description = "Engines to run.")
+    @Option(
+            names = "--engines",
+            paramLabel = "A,B",
+            description = "Engines to run; ratios are those of the first.")
     private String engines = "all";
 
     @Option(
@@ -47,7 +48,7 @@ final class SuiteCommand implements Callable<Integer> {
     @Option(
             names = "--operations",
             paramLabel = "N",
-            description = "Operations per workload. Default: --entries; quick: a quarter.")
+            description = "Operations per workload. Default: --entries.")
     private @Nullable Integer operations;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Repetitions of the whole run.")
@@ -64,12 +65,6 @@ final class SuiteCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description = "Time limit per workload; six times that for overwrites and deletes.")
     private double seconds = 300;
-
-    @Option(
-            names = "--fill-seconds",
-            paramLabel = "SECONDS",
-            description = "Time limit per fill, 0 for none. Incomplete fills are not comparable.")
-    private double fillSeconds;
 
     @Option(
             names = "--sustained",
@@ -100,6 +95,12 @@ final class SuiteCommand implements Callable<Integer> {
             paramLabel = "MIB",
             description = "Memory, with page cache, of the memory-limited workloads.")
     private long memoryLimit = 1024;
+
+    @Option(
+            names = "--memory-multiple",
+            paramLabel = "X",
+            description = "Size of the larger-than-memory store, in multiples of --memory-limit.")
+    private double memoryMultiple = 4;
 
     @Option(names = "--spans", paramLabel = "N", description = "Measured intervals of each kind.")
     private int spans = 5;
@@ -155,11 +156,6 @@ final class SuiteCommand implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
     boolean help;
 
-    /** Creates the command; the argument determines the default of {@code --operations}. */
-    SuiteCommand(int entriesPerOperation) {
-        this.entriesPerOperation = entriesPerOperation;
-    }
-
     @Override
     public Integer call() throws IOException {
         List<EngineKind> kinds =
@@ -177,18 +173,19 @@ final class SuiteCommand implements Callable<Integer> {
         if (!steps.matches("\\d{1,9},\\d{1,9}")) {
             throw new IllegalArgumentException("--steps is " + steps + "; must be SMALL,LARGE");
         }
+        if (!(memoryMultiple * memoryLimit >= 1)) {
+            throw new IllegalArgumentException(
+                    "--memory-multiple is "
+                            + memoryMultiple
+                            + "; must give at least 1 MiB of data");
+        }
         String[] sizes = steps.split(",");
         return new Plan(
                 positive("--entries", entries),
-                positive(
-                        "--operations",
-                        operations != null
-                                ? operations
-                                : Math.max(1, entries / entriesPerOperation)),
+                positive("--operations", operations != null ? operations : entries),
                 seed,
                 warmUp,
                 seconds,
-                fillSeconds,
                 sustained,
                 rest,
                 MEMORY_BYTES,
@@ -200,6 +197,7 @@ final class SuiteCommand implements Callable<Integer> {
                         putsPerSecond,
                         positive("--stores", stores),
                         positive("--read-kib", readKiB),
+                        memoryMultiple,
                         tradesFile()),
                 Stream.of(workloads.split(","))
                         .flatMap(name -> Families.expand(name).stream())

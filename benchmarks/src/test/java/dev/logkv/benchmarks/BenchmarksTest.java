@@ -2,13 +2,14 @@ package dev.logkv.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.benchmarks.record.RecordPlans;
 import dev.logkv.benchmarks.shape.Shapes;
 import dev.logkv.benchmarks.workload.Plan;
 import dev.logkv.benchmarks.workload.ShapePlan;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -42,13 +43,13 @@ class BenchmarksTest {
                         report.toString());
 
         assertThat(exit).as("%s", output).isZero();
-        assertThat(output.toString()).contains("| fillseq | LogKV | 1 |");
-        assertThat(report.resolve("report.md")).content().contains("Time limit per fill: none");
-        assertThat(report.resolve("results.json")).content().contains("\"operations\" : 100");
+        assertThat(output.toString()).contains("| operations per second | LogKV |", "| fillseq | ");
+        assertThat(report.resolve("report.md")).content().contains("Entries: 100.");
+        assertThat(report.resolve("results.json")).content().contains("\"operations\":100,");
     }
 
     @Test
-    void headline_defaults_areTheFiveRowsWithCompleteFills() {
+    void headline_defaults_areTheFiveRows() {
         Plan plan = plan(Preset.HEADLINE);
 
         assertThat(plan.workloads())
@@ -60,12 +61,11 @@ class BenchmarksTest {
     }
 
     @Test
-    void presets_nameKnownOptionsAndWorkloads_andNeverLimitAFill() {
-        for (Preset preset :
-                Stream.concat(Preset.SUBCOMMANDS.stream(), RecordCommand.PARTS.stream()).toList()) {
+    void presets_nameKnownOptionsAndWorkloads() {
+        for (Preset preset : Preset.SUBCOMMANDS) {
             assertThat(preset.command().getCommandSpec().optionsMap().keySet())
                     .containsAll(preset.defaults().keySet());
-            assertThat(plan(preset).fillSeconds()).isZero();
+            assertThat(plan(preset).workloads()).isNotEmpty();
         }
     }
 
@@ -81,9 +81,22 @@ class BenchmarksTest {
                         "--steps",
                         "10,5000");
 
-        assertThat(plan.operations()).isEqualTo(100);
+        assertThat(plan.entries()).isEqualTo(400);
+        assertThat(plan.operations()).isEqualTo(125_000);
         assertThat(plan.workloads()).isEqualTo(Shapes.names());
         assertThat(plan.shapes()).isEqualTo(new ShapePlan(10, 5_000, 20));
+    }
+
+    @Test
+    void recordParts_fullAndTrial_nameKnownOptionsAndWorkloads() {
+        CommandLine root = Benchmarks.commandLine();
+        for (List<String> arguments : RecordPlans.commandLines()) {
+            CommandLine leaf =
+                    root.parseArgs(arguments.toArray(String[]::new)).asCommandLineList().getLast();
+            if (leaf.getCommand() instanceof SuiteCommand suite) {
+                assertThat(suite.plan().workloads()).isNotEmpty();
+            }
+        }
     }
 
     @ParameterizedTest
@@ -94,7 +107,8 @@ class BenchmarksTest {
         "quick --entries 0, 2, --entries is 0",
         "--steps 5, 2, --steps is 5",
         "--rounds 2 quick, 2, options must follow the subcommand",
-        "headline --fill-seconds 1, 2, --fill-seconds",
+        "--trades none.csv, 2, cannot read --trades",
+        "--memory-multiple 0, 2, --memory-multiple is 0",
         "--engines limit --workloads feed, 2, none of the selected engines",
         "record reports none, 2, unknown part none",
         "server, 2, Missing required subcommand",

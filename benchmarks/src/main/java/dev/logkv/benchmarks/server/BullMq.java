@@ -100,6 +100,7 @@ final class BullMq extends ServerPart {
                 for (ServerKind kind : i % 2 == 0 ? kinds : kinds.reversed()) {
                     Round round = round(sandbox, kind, load);
                     results.computeIfAbsent(kind, _ -> new ArrayList<>()).add(round);
+                    keep(kind.title(), round);
                     progress(kind.title() + ": " + Figures.number(round.rate()) + " jobs/s");
                 }
             }
@@ -133,7 +134,7 @@ final class BullMq extends ServerPart {
                                     spread(rounds, Round::rate),
                                     own == null
                                             ? "-"
-                                            : Figures.number(median(own, Round::rate) / rate),
+                                            : Figures.speedUp(median(own, Round::rate) / rate),
                                     spread(rounds, Round::cpuMicros)));
                 });
         return rows;

@@ -15,6 +15,12 @@ abstract class ClusterPart extends Part {
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "etcd, for the rates.")
     private String etcd = "etcd";
 
+    @Option(
+            names = "--java-options",
+            paramLabel = "OPTIONS",
+            description = "JVM options of the nodes.")
+    private String nodeOptions = "";
+
     @Override
     final String peerProgram(ServerKind kind) {
         return etcd;
@@ -24,7 +30,12 @@ abstract class ClusterPart extends Part {
     final LocalCluster found(Sandbox sandbox, int shards, String javaOptions)
             throws IOException, InterruptedException {
         progress("starting LogKV; shards: " + shards);
-        String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + javaOptions;
+        String options =
+                String.join(
+                        " ",
+                        System.getenv().getOrDefault(JAVA_OPTIONS, ""),
+                        nodeOptions,
+                        javaOptions);
         var cluster = new LocalCluster(this, sandbox, List.of("env", JAVA_OPTIONS + "=" + options));
         cluster.found(shards);
         while (cluster.nodes().size() < REPLICAS) {

@@ -122,7 +122,9 @@ final class ClusterRates extends ClusterPart {
                                 Figures.number(result.rate()),
                                 Figures.number(cpuMicros)));
         if (round >= 1) {
-            servers.add(cell, new RateTable.Sample(result.rate(), result.p99Millis(), cpuMicros));
+            var sample = new RateTable.Sample(result.rate(), result.p99Millis(), cpuMicros);
+            keep(cell.name(), sample);
+            servers.add(cell, sample);
             client.add(cell, new RateTable.Sample(0, 0, result.cpuMicros()));
         }
     }
@@ -132,19 +134,17 @@ final class ClusterRates extends ClusterPart {
                 String.format(
                         Locale.ROOT,
                         "Connections: up to %d; keys: %,d; value bytes: %,d; each run: %s s; rounds: %d."
-                                + " Cells are medians and ranges. The tables are the rates, the CPU"
-                                + " time of the three nodes, and that of the client.",
+                                + " Cells are medians and ranges.",
                         connections,
                         keys,
                         valueBytes,
                         seconds,
                         rounds));
-        for (int depth : depths()) {
-            page.section(depth + " in flight");
-            page.table(servers.rates(depth, WORKLOADS));
-            page.table(servers.cpu(depth, WORKLOADS));
-            page.table(client.cpu(depth, WORKLOADS));
-        }
+        page.table(RateTable.join("in flight", depths(), n -> servers.rates(n, WORKLOADS)));
+        page.paragraph("CPU time of the three nodes:");
+        page.table(RateTable.join("in flight", depths(), n -> servers.cpu(n, WORKLOADS)));
+        page.paragraph("CPU time of the client:");
+        page.table(RateTable.join("in flight", depths(), n -> client.cpu(n, WORKLOADS)));
     }
 
     private List<Integer> depths() {

@@ -42,6 +42,7 @@ final class Failover extends ClusterPart {
                 var pauses = new ArrayList<Double>();
                 for (int round = 1; round <= rounds; round++) {
                     pauses.add(pauseMillis(cluster, writer, signal.equals("SIGKILL")));
+                    keep(signal + ", pause ms", pauses.getLast());
                     progress(
                             signal + " " + round + ": " + Figures.number(pauses.getLast()) + " ms");
                 }

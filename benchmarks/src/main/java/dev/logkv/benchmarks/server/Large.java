@@ -254,6 +254,7 @@ final class Large extends ServerPart {
 
     private void record(String metric, double value) {
         results.computeIfAbsent(metric, _ -> new ArrayList<>()).add(value);
+        keep(metric, value);
         progress(metric + ": " + Figures.number(value));
     }
 

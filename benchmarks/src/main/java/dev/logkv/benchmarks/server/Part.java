@@ -1,15 +1,16 @@
 package dev.logkv.benchmarks.server;
 
-import dev.logkv.benchmarks.suite.Machine;
 import dev.logkv.benchmarks.suite.Markdown;
+import dev.logkv.benchmarks.suite.ReportFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.NumberFormat;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -55,6 +56,7 @@ abstract class Part implements Callable<Integer> {
 
     private final List<String> notes = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private final Map<String, List<Object>> samples = new LinkedHashMap<>();
     private int portsTaken;
 
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
@@ -71,19 +73,23 @@ abstract class Part implements Callable<Integer> {
         requireRange("--timeout", timeoutSeconds, 1, 86_400);
         validate();
         var page = new Markdown();
-        String group = spec.parent().name();
-        page.title(group + " " + spec.name());
+
         try (var sandbox = Sandbox.create(directory, Duration.ofSeconds(timeoutSeconds))) {
             measure(sandbox, page);
         } catch (IOException e) {
             fail(spec.name(), e);
         }
-        Machine.describe(directory).forEach((name, value) -> notes.add(name + ": " + value));
         failures.forEach(page::paragraph);
-        page.paragraph("* " + String.join("\n* ", notes));
-        Path report = Files.createDirectories(output).resolve(group + "-" + spec.name() + ".md");
-        Files.writeString(report, page.toString());
-        progress("\n" + page + "report: " + report);
+        var setup = new Markdown();
+        setup.section("Programs");
+        setup.paragraph("* " + String.join("\n* ", notes));
+        new ReportFiles(
+                        spec.parent().name() + " " + spec.name(),
+                        page.toString(),
+                        setup.toString(),
+                        Map.of("programs", notes, "failures", failures, "samples", samples))
+                .write(output, directory);
+        progress("\n" + page + "report: " + output.resolve(ReportFiles.REPORT));
         return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -126,6 +132,11 @@ abstract class Part implements Callable<Integer> {
     /** Adds a line to the report's description of the setup. */
     final void note(String line) {
         notes.add(line);
+    }
+
+    /** Adds one round's result to the raw results. */
+    final void keep(String name, Object sample) {
+        samples.computeIfAbsent(name, _ -> new ArrayList<>()).add(sample);
     }
 
     final void progress(String line) {

@@ -21,7 +21,11 @@ final class RateTable {
     private final Set<Cell> failed = new HashSet<>();
 
     /** One test with one pipeline length on one server. */
-    record Cell(int pipeline, Workload workload, ServerKind server) {}
+    record Cell(int pipeline, Workload workload, ServerKind server) {
+        String name() {
+            return workload + ", " + pipeline + ", " + server.title();
+        }
+    }
 
     /** One round of a cell: requests per second, p99, and the server's CPU time per request. */
     record Sample(double rate, double p99Millis, double cpuMicros) {}
@@ -46,7 +50,7 @@ final class RateTable {
     List<List<String>> rates(int pipeline, List<Workload> workloads) {
         var columns = new LinkedHashMap<String, Function<Workload, String>>();
         addValues(columns, pipeline, ", requests/s", Sample::rate, true);
-        addRatios(columns, pipeline, Sample::rate);
+        addRatios(columns, pipeline, Sample::rate, Figures::speedUp);
         addValues(columns, pipeline, ", p99 ms", Sample::p99Millis, false);
         return rows(columns, workloads);
     }
@@ -55,8 +59,22 @@ final class RateTable {
     List<List<String>> cpu(int pipeline, List<Workload> workloads) {
         var columns = new LinkedHashMap<String, Function<Workload, String>>();
         addValues(columns, pipeline, ", CPU us/request", Sample::cpuMicros, true);
-        addRatios(columns, pipeline, Sample::cpuMicros);
+        addRatios(columns, pipeline, Sample::cpuMicros, Figures::number);
         return rows(columns, workloads);
+    }
+
+    /** Joins the tables of several pipeline lengths, with the length in a new first column. */
+    static List<List<String>> join(
+            String heading, List<Integer> pipelines, Function<Integer, List<List<String>>> table) {
+        var joined = new ArrayList<List<String>>();
+        for (int pipeline : pipelines) {
+            List<List<String>> rows = table.apply(pipeline);
+            for (int row = joined.isEmpty() ? 0 : 1; row < rows.size(); row++) {
+                String first = row == 0 ? heading : Integer.toString(pipeline);
+                joined.add(Stream.concat(Stream.of(first), rows.get(row).stream()).toList());
+            }
+        }
+        return joined;
     }
 
     private void addValues(
@@ -75,12 +93,13 @@ final class RateTable {
     private void addRatios(
             Map<String, Function<Workload, String>> columns,
             int pipeline,
-            Function<Sample, Double> metric) {
+            Function<Sample, Double> metric,
+            Function<Double, String> format) {
         for (ServerKind peer : servers) {
             if (peer != ServerKind.LOGKV && servers.contains(ServerKind.LOGKV)) {
                 columns.put(
                         "LogKV / " + peer.title(),
-                        workload -> ratio(new Cell(pipeline, workload, peer), metric));
+                        workload -> ratio(new Cell(pipeline, workload, peer), metric, format));
             }
         }
     }
@@ -94,13 +113,14 @@ final class RateTable {
         return withRange ? Figures.spread(median, values) : Figures.number(median);
     }
 
-    private String ratio(Cell peer, Function<Sample, Double> metric) {
+    private String ratio(
+            Cell peer, Function<Sample, Double> metric, Function<Double, String> format) {
         List<Double> own =
                 values(new Cell(peer.pipeline(), peer.workload(), ServerKind.LOGKV), metric);
         List<Double> other = values(peer, metric);
         return own.isEmpty() || other.isEmpty() || Samples.median(other) == 0
                 ? "-"
-                : Figures.number(Samples.median(own) / Samples.median(other));
+                : format.apply(Samples.median(own) / Samples.median(other));
     }
 
     private List<Double> values(Cell cell, Function<Sample, Double> metric) {

@@ -149,6 +149,7 @@ final class Rates extends ServerPart {
             progress(name + ": " + Figures.number(sample.rate()) + "/s");
             if (round >= 1) {
                 table.add(cell, sample);
+                keep(cell.name(), sample);
             }
         } catch (IOException e) {
             table.fail(cell);
@@ -198,11 +199,9 @@ final class Rates extends ServerPart {
                         valueBytes,
                         fixedRequests > 0 ? fixedRequests + " requests" : "about " + seconds + " s",
                         rounds));
-        for (int pipeline : pipelineLengths()) {
-            page.section("Pipeline of " + pipeline);
-            page.table(table.rates(pipeline, workloads()));
-            page.table(table.cpu(pipeline, workloads()));
-        }
+        page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.rates(n, workloads())));
+        page.paragraph("CPU time of the server:");
+        page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.cpu(n, workloads())));
     }
 
     private List<Workload> workloads() {

@@ -26,18 +26,15 @@ final class Chart {
     private final String unitX;
     private final String unitY;
     private final List<Line> lines = new ArrayList<>();
-    private boolean logarithmic;
 
     private record Line(String name, List<double[]> points, int order) {}
 
-    /** An axis with its range and tick marks. */
-    private record Axis(double from, double to, boolean logarithmic, List<Double> marks) {
+    /** An axis from zero, with its tick marks. */
+    private record Axis(double to, List<Double> marks) {
 
         /** Returns the relative position of a value, from 0 to 1. */
         double place(double value) {
-            return logarithmic
-                    ? Math.log(Math.max(value, from) / from) / Math.log(to / from)
-                    : (value - from) / (to - from);
+            return value / to;
         }
 
         static Axis linear(double to) {
@@ -53,18 +50,7 @@ final class Chart {
             for (int i = 0; i <= last; i++) {
                 marks.add(i * step);
             }
-            return new Axis(0, last * step, false, marks);
-        }
-
-        static Axis logarithmic(double from, double to) {
-            double first = Math.pow(10, Math.floor(Math.log10(from) + 1e-9));
-            var marks = new ArrayList<Double>();
-            double mark = first;
-            while (marks.size() < 2 || mark < to * 9.99) {
-                marks.add(mark);
-                mark *= 10;
-            }
-            return new Axis(first, marks.getLast(), true, marks);
+            return new Axis(last * step, marks);
         }
     }
 
@@ -72,12 +58,6 @@ final class Chart {
         this.title = title;
         this.unitX = unitX;
         this.unitY = unitY;
-    }
-
-    /** Makes both axes logarithmic. */
-    Chart logarithmic() {
-        logarithmic = true;
-        return this;
     }
 
     /** Adds a line. Empty lines also use up a colour, so that the others keep theirs. */
@@ -126,15 +106,15 @@ final class Chart {
     }
 
     private Axis axis(int coordinate) {
-        double least = Double.MAX_VALUE;
+
         double most = 1e-3;
         for (Line line : lines) {
             for (double[] point : line.points) {
-                least = Math.min(least, Math.max(1e-3, point[coordinate]));
+
                 most = Math.max(most, point[coordinate]);
             }
         }
-        return logarithmic ? Axis.logarithmic(least, most) : Axis.linear(most);
+        return Axis.linear(most);
     }
 
     private static void draw(StringBuilder svg, Line line, Axis x, Axis y) {

@@ -18,6 +18,11 @@ public final class Figures {
         return String.format(Locale.ROOT, format, value);
     }
 
+    /** Returns a ratio that is a win above 1, in bold if it is a loss. */
+    public static String speedUp(double ratio) {
+        return ratio < 1 ? "**" + number(ratio) + "**" : number(ratio);
+    }
+
     /** Returns a value, followed by the range of the rounds if there are several. */
     public static String spread(double middle, List<Double> rounds) {
         return rounds.size() == 1

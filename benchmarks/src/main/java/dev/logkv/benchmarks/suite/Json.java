@@ -1,15 +1,11 @@
 package dev.logkv.benchmarks.suite;
 
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The JSON mappers: compact for passing results between JVMs, indented for the report. */
-final class Json {
+/** The JSON mapper for plans and results, which writes each document on one line. */
+public final class Json {
 
-    static final JsonMapper LINES = JsonMapper.builder().build();
-
-    static final JsonMapper PAGES =
-            JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+    public static final JsonMapper LINES = JsonMapper.builder().build();
 
     private Json() {}
 }

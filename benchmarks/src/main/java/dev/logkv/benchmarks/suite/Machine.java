@@ -18,20 +18,28 @@ public final class Machine {
         var machine = new LinkedHashMap<String, String>();
         machine.put("processor", field("/proc/cpuinfo", "model name"));
         machine.put("cores", Integer.toString(Runtime.getRuntime().availableProcessors()));
-        machine.put("memory", field("/proc/meminfo", "MemTotal"));
+        machine.put("memory", memory());
         machine.put("file system", Files.getFileStore(directory).type());
         machine.put(
                 "system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         machine.put(
                 "JVM",
                 System.getProperty("java.vm.name") + " " + System.getProperty("java.vm.version"));
-        machine.put("load when it ended", load());
+
         return machine;
     }
 
-    private static String load() throws IOException {
+    /** Returns the load average of the last minute. */
+    public static String load() throws IOException {
         Path file = Path.of("/proc/loadavg");
         return Files.isReadable(file) ? Files.readString(file).split(" ")[0] : "-";
+    }
+
+    private static String memory() throws IOException {
+        String kibibytes = field("/proc/meminfo", "MemTotal").replaceAll("[^0-9]", "");
+        return kibibytes.isEmpty()
+                ? "-"
+                : Math.round(Double.parseDouble(kibibytes) / (1 << 20)) + " GiB";
     }
 
     private static String field(String file, String name) throws IOException {

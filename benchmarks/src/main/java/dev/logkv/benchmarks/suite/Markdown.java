@@ -1,6 +1,8 @@
 package dev.logkv.benchmarks.suite;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A builder for a Markdown page. */
 public final class Markdown {
@@ -28,6 +30,13 @@ public final class Markdown {
             }
         }
         page.append('\n');
+    }
+
+    /** Adds a table of names and values. */
+    public void properties(String heading, Map<String, String> properties) {
+        var rows = new ArrayList<List<String>>(List.of(List.of(heading, "")));
+        properties.forEach((name, value) -> rows.add(List.of(name, value)));
+        table(rows);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.engine.EngineKind;
-import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Measured;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,11 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Draws the report's charts of throughput, disk space and latency, from the last round. */
+/** Draws throughput and disk space over time for the long workloads, from the last round. */
 final class Pictures {
 
-    private static final List<String> OVER_TIME =
-            List.of("fillrandom", "overwrite", "sustained", "larger-fill");
+    private static final List<String> LONG_WORKLOADS = List.of("sustained", "larger-fill");
 
     /** The maximum number of points on a throughput line. */
     private static final int POINTS_MAX = 200;
@@ -30,26 +28,13 @@ final class Pictures {
     /** Writes the charts that have data, and returns their file names. */
     List<String> write(Path directory) throws IOException {
         var names = new ArrayList<String>();
-        for (String workload : Families.workloads()) {
-            if (OVER_TIME.contains(workload)) {
-                var rate =
-                        new Chart(
-                                workload + ": throughput over time",
-                                "seconds",
-                                "operations per second");
-                draw(rate, workload, Pictures::ratePoints);
-                write(directory, "rate-" + workload, rate, names);
-            }
+        for (String workload : LONG_WORKLOADS) {
+            var rate = new Chart(workload + ": throughput", "seconds", "operations per second");
+            draw(rate, workload, Pictures::ratePoints);
+            write(directory, workload + "-rate.svg", rate, names);
             var space = new Chart(workload + ": disk space", "seconds", "MB");
             draw(space, workload, m -> scaled(m.space()));
-            write(directory, "space-" + workload, space, names);
-            var latency =
-                    new Chart(
-                            workload + ": latency exceeded by one operation in N",
-                            "N",
-                            "microseconds");
-            draw(latency.logarithmic(), workload, Pictures::latencyPoints);
-            write(directory, "latency-" + workload, latency, names);
+            write(directory, workload + "-space.svg", space, names);
         }
         return names;
     }
@@ -63,10 +48,10 @@ final class Pictures {
         }
     }
 
-    private static void write(Path directory, String name, Chart chart, List<String> names)
+    private static void write(Path directory, String file, Chart chart, List<String> names)
             throws IOException {
         if (!chart.isEmpty()) {
-            String file = name.replace('+', '-').replace(' ', '-') + ".svg";
+
             Files.writeString(directory.resolve(file), chart.svg());
             names.add(file);
         }
@@ -90,13 +75,5 @@ final class Pictures {
 
     private static List<double[]> scaled(List<double[]> space) {
         return space.stream().map(p -> new double[] {p[0], p[1] / 1e6}).toList();
-    }
-
-    /** Omits the percentiles that the number of operations cannot resolve. */
-    private static List<double[]> latencyPoints(Measured measured) {
-        return measured.distribution().stream()
-                .map(p -> new double[] {1 / Math.max(1e-9, 1 - p[0] / 100), p[1]})
-                .filter(p -> p[0] <= Math.max(1, measured.operations()))
-                .toList();
     }
 }

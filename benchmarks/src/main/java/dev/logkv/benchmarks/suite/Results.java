@@ -1,18 +1,14 @@
 package dev.logkv.benchmarks.suite;
 
 import dev.logkv.benchmarks.workload.Measured;
-import dev.logkv.benchmarks.workload.Samples;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/**
- * The results of all engines in all rounds. Rates, latencies and metrics are medians over the
- * rounds.
- */
+/** The results of all engines in all rounds. */
 final class Results {
 
     private final Map<String, Map<String, List<Measured>>> byEngine = new LinkedHashMap<>();
@@ -41,38 +37,32 @@ final class Results {
         return byEngine.getOrDefault(engine, Map.of()).getOrDefault(workload, List.of());
     }
 
-    /** Returns the operations per second, if the workload has a rate. */
-    OptionalDouble rate(String engine, String workload) {
-        return median(
-                of(engine, workload).stream().filter(m -> m.operations() > 0).toList(),
-                Measured::rate);
-    }
-
-    OptionalDouble micros(String engine, String workload, String percentile) {
-        return median(
-                of(engine, workload).stream()
-                        .filter(m -> m.micros().containsKey(percentile))
-                        .toList(),
-                m -> m.micros().getOrDefault(percentile, 0.0));
-    }
-
-    OptionalDouble figure(String engine, String workload, String name) {
-        return median(
-                of(engine, workload).stream().filter(m -> m.figures().containsKey(name)).toList(),
-                m -> m.figures().getOrDefault(name, 0.0));
-    }
-
-    /** Returns whether the workload ran on an incompletely filled store in any round. */
-    boolean isOnSmallerStore(String engine, String workload) {
+    /** Returns the operations per second in each round, if the workload has a rate. */
+    List<Double> rates(String engine, String workload) {
         return of(engine, workload).stream()
-                .anyMatch(measured -> measured.figures().containsKey(Measured.FILLED));
+                .filter(m -> m.operations() > 0)
+                .map(Measured::rate)
+                .toList();
     }
 
-    private static OptionalDouble median(List<Measured> rounds, ToDoubleFunction<Measured> figure) {
-        if (rounds.isEmpty()) {
-            return OptionalDouble.empty();
-        }
-        return OptionalDouble.of(
-                Samples.median(rounds.stream().map(figure::applyAsDouble).toList()));
+    /** Returns a latency percentile in each round, if operations were timed one by one. */
+    List<Double> micros(String engine, String workload, String percentile) {
+        return values(engine, workload, Measured::micros, percentile);
+    }
+
+    /** Returns a metric in each round that has it. */
+    List<Double> figures(String engine, String workload, String name) {
+        return values(engine, workload, Measured::figures, name);
+    }
+
+    private List<Double> values(
+            String engine,
+            String workload,
+            Function<Measured, Map<String, Double>> map,
+            String key) {
+        return of(engine, workload).stream()
+                .map(map)
+                .flatMap(values -> Stream.ofNullable(values.get(key)))
+                .toList();
     }
 }

@@ -3,7 +3,6 @@ package dev.logkv.benchmarks.suite;
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
-import dev.logkv.benchmarks.workload.Measured;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -103,14 +102,15 @@ public final class Suite {
         } finally {
             ended.countDown();
         }
-        String summary = new Summary(request.engines(), results).toString();
-        Files.createDirectories(request.output());
-        Files.writeString(request.output().resolve("summary.md"), summary);
+        if (child.isStopped()) {
+            return;
+        }
+        String summary = Files.readString(request.output().resolve(ReportFiles.SUMMARY));
         if (summary.lines().count() <= SUMMARY_LINES_MAX) {
             out.print("\n" + summary);
         }
-        out.println("summary: " + request.output().resolve("summary.md"));
-        out.println("report: " + request.output().resolve("report.md"));
+
+        out.println("report: " + request.output().resolve(ReportFiles.REPORT));
     }
 
     private void runAll(ChildProcess child) throws IOException {
@@ -149,13 +149,11 @@ public final class Suite {
         if (failure != null) {
             results.fail(kind.name(), family.name(), round, failure);
         }
-        boolean incomplete =
-                outcome.measured().stream().anyMatch(m -> m.figures().containsKey(Measured.FILLED));
+
         out.printf(
                 Locale.ROOT,
-                "%8.1f s%s%s\n",
+                "%8.1f s%s\n",
                 (System.nanoTime() - began) / 1e9,
-                incomplete ? "  INCOMPLETE FILL: not comparable" : "",
                 failure == null ? "" : "  FAILED: " + failure);
         out.flush();
     }

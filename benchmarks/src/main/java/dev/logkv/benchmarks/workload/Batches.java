@@ -17,16 +17,15 @@ final class Batches extends Family {
     public void run(Session session, int step) {
         int entries = session.plan().entries();
         try (Subject subject = Subject.open(session, true, Plan.VALUE_BYTES, entries)) {
-            session.fill(
-                    "batch-100", subject, entries, (_, meter) -> fill(subject, entries, meter));
+            session.fill("batch-100", (_, meter) -> fill(subject, entries, meter));
             subject.read(Math.min(entries, 100_000), session.plan().seed(), Meter.unlimited());
         }
     }
 
     private static void fill(Subject subject, int entries, Meter meter) {
-        boolean goesOn = true;
+
         int entry = 0;
-        while (entry < entries && goesOn) {
+        while (entry < entries) {
             var keys = new ArrayList<byte[]>(SIZE);
             var values = new ArrayList<byte[]>(SIZE);
             for (int i = 0; i < SIZE && entry < entries; i++, entry++) {
@@ -34,7 +33,7 @@ final class Batches extends Family {
                 values.add(subject.values().value(entry, (byte) 0));
             }
             subject.engine().write(keys, values);
-            goesOn = meter.lap(keys.size());
+            meter.lap(keys.size());
         }
         subject.model().setCount(entry);
     }

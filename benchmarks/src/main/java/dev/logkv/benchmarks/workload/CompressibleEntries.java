@@ -89,17 +89,14 @@ final class CompressibleEntries extends Family {
     private void build(Session session, List<Row> rows) throws IOException {
         double compactSeconds;
         try (Engine engine = open(session, rows, LARGE_CACHE_BYTES)) {
-            session.report(
-                    session.timed(
-                            name() + "-fill",
-                            1,
-                            Session.UNLIMITED_SECONDS,
-                            (_, meter) -> {
-                                for (Row row : rows) {
-                                    engine.put(row.key(), row.value());
-                                    meter.lap();
-                                }
-                            }));
+            session.fill(
+                    name() + "-fill",
+                    (_, meter) -> {
+                        for (Row row : rows) {
+                            engine.put(row.key(), row.value());
+                            meter.lap();
+                        }
+                    });
             long began = System.nanoTime();
             engine.compact();
             compactSeconds = Session.millisSince(began) / 1e3;

@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Fills, reads and overwrites, in random order, a store four times the size of the process's memory
- * limit. The limit includes the page cache.
+ * Fills, reads and overwrites, in random order, a store several times the size of the process's
+ * memory limit. The limit includes the page cache.
  */
 final class LargerThanMemory extends Family {
-
-    private static final int TIMES = 4;
 
     /** Divides the number of gets, because each may wait for the disk. */
     private static final int OPERATIONS_SHARE = 4;
@@ -27,7 +25,7 @@ final class LargerThanMemory extends Family {
 
     @Override
     public long dataBytes(Plan plan) {
-        return TIMES * plan.memoryLimitBytes();
+        return (long) (plan.standalone().memoryMultiple() * plan.memoryLimitBytes());
     }
 
     @Override

@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * @param figures other metrics by name
  * @param rates the operations per second in each time slice
  * @param sliceSeconds the length of a time slice
- * @param distribution pairs of a percentile and its latency in microseconds, for the chart
  * @param space pairs of seconds and bytes on disk, for the chart
  */
 public record Measured(
@@ -26,11 +25,7 @@ public record Measured(
         Map<String, Double> figures,
         List<Double> rates,
         double sliceSeconds,
-        List<double[]> distribution,
         List<double[]> space) {
-
-    /** The metric that marks an incomplete fill; its value is the fraction of entries written. */
-    public static final String FILLED = "filled";
 
     /** Returns the operations per second. */
     public double rate() {
@@ -46,15 +41,7 @@ public record Measured(
     static Measured total(
             String workload, long operations, double seconds, Map<String, Double> figures) {
         return new Measured(
-                workload,
-                operations,
-                seconds,
-                Map.of(),
-                figures,
-                List.of(),
-                0,
-                List.of(),
-                List.of());
+                workload, operations, seconds, Map.of(), figures, List.of(), 0, List.of());
     }
 
     /** Returns a copy with additional metrics and the given disk space samples. */
@@ -62,14 +49,6 @@ public record Measured(
         var all = new TreeMap<>(figures);
         all.putAll(more);
         return new Measured(
-                workload,
-                operations,
-                seconds,
-                micros,
-                all,
-                rates,
-                sliceSeconds,
-                distribution,
-                spaceOverTime);
+                workload, operations, seconds, micros, all, rates, sliceSeconds, spaceOverTime);
     }
 }

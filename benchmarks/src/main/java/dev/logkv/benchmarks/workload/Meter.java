@@ -97,7 +97,6 @@ final class Meter {
                 Map.of(),
                 rates(meters, first.sliceNanos / 1e9),
                 first.sliceNanos / 1e9,
-                distribution(all),
                 List.of());
     }
 
@@ -121,14 +120,5 @@ final class Meter {
             rates.add(operations / sliceSeconds);
         }
         return rates;
-    }
-
-    private static List<double[]> distribution(Histogram histogram) {
-        var points = new ArrayList<double[]>();
-        for (double rest = 1; rest > 1e-7; rest *= 0.7) {
-            double percentile = 100 * (1 - rest);
-            points.add(new double[] {percentile, histogram.getValueAtPercentile(percentile) / 1e3});
-        }
-        return points;
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
  * @param seed the seed of values and random choices
  * @param warmUpSeconds the warm-up time of each workload that has one
  * @param limitSeconds the time limit of a workload; overwrites and deletes get six times as long
- * @param fillSeconds the time limit of a fill, or 0 to run every fill to completion
  * @param sustainedSeconds the duration of the sustained overwrite
  * @param restSeconds how long a store stays idle before its disk space is measured, because an
  *     engine may reclaim space with a delay
@@ -18,7 +17,7 @@ import java.util.List;
  * @param memoryLimitBytes the process's memory limit, including the page cache, in the workloads
  *     that are larger than memory
  * @param shapes the sizes of the application shapes
- * @param standalone the parameters of the workloads that have their own subcommand
+ * @param standalone the parameters that only one or two families have
  * @param workloads the workloads to report
  */
 public record Plan(
@@ -27,7 +26,6 @@ public record Plan(
         long seed,
         double warmUpSeconds,
         double limitSeconds,
-        double fillSeconds,
         double sustainedSeconds,
         double restSeconds,
         long memoryBytes,
@@ -50,7 +48,6 @@ public record Plan(
                 seed,
                 warmUpSeconds,
                 limitSeconds,
-                fillSeconds,
                 sustainedSeconds,
                 restSeconds,
                 bytes,

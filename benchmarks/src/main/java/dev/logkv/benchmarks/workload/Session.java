@@ -33,7 +33,6 @@ public final class Session {
     private final Path directory;
     private final Plan plan;
     private final Consumer<Measured> results;
-    private double filled = 1;
 
     /** The work of one thread. It must stop when its meter reports the time limit. */
     interface Loop {
@@ -77,20 +76,14 @@ public final class Session {
         return kind.openWithBackgroundSync(directory, scale(plan.entries(), Plan.VALUE_BYTES));
     }
 
-    /**
-     * Fills an empty store, even if the fill is not a selected workload. Runs to completion unless
-     * the plan has a fill time limit.
-     */
+    /** Fills an empty store completely, even if the fill is not a selected workload. */
     void fill(String workload, Subject subject, int entries) {
-        fill(workload, subject, entries, (_, meter) -> subject.fill(entries, meter));
+        fill(workload, (_, meter) -> subject.fill(entries, meter));
     }
 
     /** Fills an empty store with a custom loop. */
-    void fill(String workload, Subject subject, int entries, Loop loop) {
-        double limit = plan.fillSeconds() > 0 ? plan.fillSeconds() : UNLIMITED_SECONDS;
-        Measured measured = timed(workload, 1, limit, loop);
-        filled = (double) subject.model().count() / entries;
-        report(measured);
+    void fill(String workload, Loop loop) {
+        report(timed(workload, 1, UNLIMITED_SECONDS, loop));
     }
 
     /** Warms up and then measures a repeatable workload, if it is selected. */
@@ -155,15 +148,11 @@ public final class Session {
         return Meter.measured(workload, meters);
     }
 
-    /** Reports a result if its workload is selected, and marks it if the fill was incomplete. */
+    /** Reports a result if its workload is selected. */
     void report(Measured measured) {
-        if (!plan.wants(measured.workload())) {
-            return;
+        if (plan.wants(measured.workload())) {
+            results.accept(measured);
         }
-        results.accept(
-                filled < 1
-                        ? measured.with(Map.of(Measured.FILLED, filled), measured.space())
-                        : measured);
     }
 
     /** Reports a workload that has no rate. */

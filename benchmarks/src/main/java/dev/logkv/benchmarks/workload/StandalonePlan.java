@@ -1,13 +1,14 @@
 package dev.logkv.benchmarks.workload;
 
 /**
- * The parameters of the workloads that have a subcommand of their own.
+ * The parameters that only one or two families have.
  *
  * @param spans the number of measured intervals of each kind
  * @param spanSeconds the length of an interval
  * @param putsPerSecond the writer's rate limit, or 0 for none
  * @param stores the number of stores that {@code many-stores} opens
  * @param readKiB the read bandwidth of the throttled disk, in KiB per second
+ * @param memoryMultiple the size of the store that is larger than memory, in memory limits
  * @param trades the CSV file of the compressible data; empty for generated trades
  */
 public record StandalonePlan(
@@ -16,4 +17,5 @@ public record StandalonePlan(
         long putsPerSecond,
         int stores,
         int readKiB,
+        double memoryMultiple,
         String trades) {}

@@ -41,16 +41,13 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
         }
     }
 
-    /** Inserts entries from number 0 until all are written or the meter's time limit is reached. */
+    /** Inserts entries from number 0, whatever the meter's time limit. */
     void fill(int entries, Meter meter) {
-        int entry = 0;
-        boolean goesOn = true;
-        while (entry < entries && goesOn) {
+        for (int entry = 0; entry < entries; entry++) {
             engine.put(keys.key(entry), values.value(entry, (byte) 0));
-            entry++;
-            goesOn = meter.lap();
+            meter.lap();
         }
-        model.setCount(entry);
+        model.setCount(entries);
     }
 
     /** Puts the next generation of random entries. */

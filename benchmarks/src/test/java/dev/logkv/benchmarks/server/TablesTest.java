@@ -29,7 +29,7 @@ class TablesTest {
         assertThat(BullMq.totals(results))
                 .endsWith(
                         List.of("LogKV", "550", "1.00", "500"),
-                        List.of("Redis", "1,100", "0.50", "200"));
+                        List.of("Redis", "1,100", "**0.50**", "200"));
         assertThat(BullMq.tenths(results).get(1)).hasSize(11).startsWith("LogKV", "100", "1,100");
     }
 
@@ -43,7 +43,7 @@ class TablesTest {
         assertThat(table.rates(1, GET).stream().map(row -> String.join("|", row)))
                 .containsExactly(
                         "test|LogKV, requests/s|Redis, requests/s|LogKV / Redis|LogKV, p99 ms|Redis, p99 ms",
-                        "GET|200 (100 to 900)|400|0.50|2.00|3.00");
+                        "GET|200 (100 to 900)|400|**0.50**|2.00|3.00");
         assertThat(table.cpu(1, GET).getLast())
                 .containsExactly("GET", "6.00 (4.00 to 8.00)", "2.00", "3.00");
     }

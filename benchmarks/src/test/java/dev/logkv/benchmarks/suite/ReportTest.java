@@ -19,37 +19,6 @@ class ReportTest {
     private final Results results = new Results();
 
     @Test
-    void rate_threeRounds_isTheMedian() {
-        add("logkv", "fillrandom", 100);
-        add("logkv", "fillrandom", 900);
-        add("logkv", "fillrandom", 200);
-
-        assertThat(results.rate("logkv", "fillrandom")).hasValue(200);
-        assertThat(results.rate("logkv", "overwrite")).isEmpty();
-    }
-
-    @Test
-    void ratio_completeFills_isTheQuotient_absentEngineIsADash() {
-        add("logkv", "fillrandom", 600);
-        add("rocksdb", "fillrandom", 100);
-
-        assertThat(Report.ratio(results, "rocksdb", "fillrandom", " *")).isEqualTo("6.00 *");
-        assertThat(Report.ratio(results, "lmdb", "fillrandom", "")).isEqualTo("-");
-    }
-
-    @Test
-    void ratio_eitherFillIncomplete_isNotComparable() {
-        Map<String, Double> half = Map.of(Measured.FILLED, 0.5);
-        add("logkv", "overwrite", 600);
-        results.add("rocksdb", measured("overwrite", 50).with(half, List.of()));
-        results.add("logkv", measured("readrandom", 600).with(half, List.of()));
-        add("rocksdb", "readrandom", 50);
-
-        assertThat(Report.ratio(results, "rocksdb", "overwrite", " *")).isEqualTo("n/c");
-        assertThat(Report.ratio(results, "rocksdb", "readrandom", "")).isEqualTo("n/c");
-    }
-
-    @Test
     void shapes_cutRunShowsItsSteps_missingShapeShowsDashes() {
         addShape("logkv", "queue", 2.5, 5_000);
         addShape("logkv", "take-first", 3, 5_000);
@@ -59,8 +28,16 @@ class ReportTest {
 
         assertThat(table.rows().subList(1, table.rows().size()))
                 .containsExactly(
-                        List.of("queue", "2.00", "2.50", "1.25", "2.00", "400 (1,280)", "200"),
-                        List.of("take-first", "2.00", "3.00", "1.50", "-", "-", "-"));
+                        List.of(
+                                "queue",
+                                "2.00",
+                                "2.50",
+                                "1.25",
+                                "2.00",
+                                "400 (1,280)",
+                                "200",
+                                "160"),
+                        List.of("take-first", "2.00", "3.00", "1.50", "-", "-", "-", "-"));
     }
 
     @Test
@@ -72,26 +49,40 @@ class ReportTest {
 
         List<List<String>> rows = new Summary(Engines.all(), results).rates();
 
-        assertThat(rows.subList(1, rows.size()))
+        assertThat(rows)
                 .containsExactly(
-                        List.of("fillrandom", "LogKV", "3", "600 (400 to 900)", ""),
+                        List.of("operations per second", "LogKV", "limit", "LogKV / limit"),
                         List.of(
                                 "fillrandom",
-                                "limit",
-                                "3",
-                                "200 (100 to 200)",
-                                "3.00 (2.00 to 9.00)"));
+                                "600 (400 to 900) \\*",
+                                "200 (100 to 200) \\*",
+                                "3.00"));
     }
 
     @Test
-    void summary_incompleteFill_withholdsTheRatio() {
-        add("logkv", "readrandom", 600);
-        results.add(
-                "limit",
-                measured("readrandom", 200).with(Map.of(Measured.FILLED, 0.999), List.of()));
+    void summary_lossAndMissingPeer_areBoldAndADash() {
+        add("logkv", "readrandom", 123_456);
+        add("limit", "readrandom", 246_912);
+        add("logkv", "readseq", 5);
 
-        assertThat(new Summary(Engines.all(), results).rates().getLast())
-                .endsWith("200, INCOMPLETE FILL", "not comparable");
+        assertThat(new Summary(Engines.all(), results).rates())
+                .endsWith(
+                        List.of("readrandom", "123,000 \\*", "247,000", "**0.50**"),
+                        List.of("readseq", "5.00", "-", "-"));
+    }
+
+    @Test
+    void summary_metrics_areRelativeToTheFirstEngine() {
+        results.add("logkv", Measured.figures("trades-compact", Map.of("files MB", 120.0)));
+        results.add("logkv-lz4", Measured.figures("trades-compact", Map.of("files MB", 30.0)));
+
+        var summary =
+                new Summary(List.of(Engines.named("logkv-lz4"), Engines.named("logkv")), results);
+
+        assertThat(summary.metrics())
+                .containsExactly(
+                        List.of("metric", "LogKV LZ4", "LogKV", "LogKV LZ4 / LogKV"),
+                        List.of("trades-compact: files MB", "30.0", "120", "0.25"));
     }
 
     private void addShape(String engine, String shape, double largeMicros, double largeSteps) {
@@ -150,7 +141,6 @@ class ReportTest {
                 Map.of("disk MB", 2.0),
                 List.of((double) rate),
                 0.1,
-                List.of(new double[] {50, 1.5}),
-                List.of());
+                List.of(new double[] {50, 1.5}));
     }
 }

@@ -46,22 +46,9 @@ class FamiliesTest {
     void fill_workloadTimeLimitExceeded_stillCompletes(String name) throws IOException {
         Family family = Families.named(name);
 
-        List<Measured> measured =
-                run(LOGKV, family, plan(1e-9, 0, family.workloads().subList(0, 1)));
+        List<Measured> measured = run(LOGKV, family, plan(1e-9, family.workloads().subList(0, 1)));
 
         assertThat(measured.getFirst().operations()).isEqualTo(ENTRIES);
-        assertThat(measured.getFirst().figures()).doesNotContainKey(Measured.FILLED);
-    }
-
-    @Test
-    void fill_fillTimeLimitExceeded_marksEveryLaterResult() throws IOException {
-        List<Measured> measured =
-                run(
-                        LOGKV,
-                        Families.named("points"),
-                        plan(60, 1e-9, List.of("fillrandom", "readrandom")));
-
-        assertThat(measured).hasSize(2).allMatch(m -> m.figures().containsKey(Measured.FILLED));
     }
 
     @Test
@@ -82,14 +69,12 @@ class FamiliesTest {
         List<String> workloads =
                 family.workloads().stream().filter(name -> !name.contains("kill")).toList();
 
-        List<Measured> measured = run(kind, family, plan(60, 0, workloads));
+        List<Measured> measured = run(kind, family, plan(60, workloads));
 
         assertThat(measured)
                 .extracting(Measured::workload)
                 .containsExactlyInAnyOrderElementsOf(workloads);
-        assertThat(measured)
-                .allMatch(m -> m.operations() > 0 || !m.figures().isEmpty())
-                .noneMatch(m -> m.figures().containsKey(Measured.FILLED));
+        assertThat(measured).allMatch(m -> m.operations() > 0 || !m.figures().isEmpty());
     }
 
     /** Stops before a step that is killed, because its store would stay open in this JVM. */
@@ -101,20 +86,19 @@ class FamiliesTest {
         return measured;
     }
 
-    private static Plan plan(double limitSeconds, double fillSeconds, List<String> workloads) {
+    private static Plan plan(double limitSeconds, List<String> workloads) {
         return new Plan(
                 ENTRIES,
                 ENTRIES,
                 1,
                 0.0001,
                 limitSeconds,
-                fillSeconds,
                 0.05,
                 0.01,
                 64 << 20,
                 64 << 10,
                 new ShapePlan(20, 150, 60),
-                new StandalonePlan(1, 0.01, 1_000, 2, 1, ""),
+                new StandalonePlan(1, 0.01, 1_000, 2, 1, 4, ""),
                 workloads);
     }
 
@@ -125,7 +109,7 @@ class FamiliesTest {
     /** Leaves out the families that need root or strace. */
     static List<String> families() {
         return Families.all().stream()
-                .filter(family -> family.launcher(plan(1, 0, List.of()), Path.of(""), 0).isEmpty())
+                .filter(family -> family.launcher(plan(1, List.of()), Path.of(""), 0).isEmpty())
                 .map(Family::name)
                 .toList();
     }

@@ -1,0 +1,226 @@
+package dev.logkv.benchmarks.record;
+
+import static dev.logkv.benchmarks.record.Requirement.ETCD;
+import static dev.logkv.benchmarks.record.Requirement.KVROCKS;
+import static dev.logkv.benchmarks.record.Requirement.LAUNCHER;
+import static dev.logkv.benchmarks.record.Requirement.MEMORY_LIMIT;
+import static dev.logkv.benchmarks.record.Requirement.NODE;
+import static dev.logkv.benchmarks.record.Requirement.NPM;
+import static dev.logkv.benchmarks.record.Requirement.REDIS;
+import static dev.logkv.benchmarks.record.Requirement.REDIS_BENCHMARK;
+
+import java.util.List;
+
+/**
+ * The parts of the record, in report order. Sizes and peers are chosen so that every store is
+ * filled completely and the whole takes under an hour.
+ */
+final class Parts {
+
+    private static final String SUITE_TRIAL =
+            "--entries 2000 --operations 2000 --rounds 1 --warm-up 0 --seconds 0.2 --rest 0";
+
+    private static final String RATES_TRIAL = "--keys 1000 --rounds 1 --warm-up-rounds 0";
+
+    /** Three JVMs on two cores would spend much of a short run in the optimizing compiler. */
+    private static final String NODE_OPTIONS = " --java-options -XX:TieredStopAtLevel=1";
+
+    static final List<Part> ALL =
+            List.of(
+                    new Part(
+                            "headline",
+                            "Headline results",
+                            575,
+                            List.of(),
+                            "headline --engines logkv,rocksdb,lmdb,chronicle --seconds 10",
+                            SUITE_TRIAL,
+                            """
+                            Three rounds with 4 million entries: a fill in random order, then
+                            random gets and a full scan once compaction has finished. The
+                            synced puts of 1 and 8 threads go to a new store. Chronicle Map is
+                            a hash table without order or synced puts."""),
+                    new Part(
+                            "classic",
+                            "Classic workloads",
+                            330,
+                            List.of(),
+                            "--engines logkv,rocksdb,lmdb --entries 2000000 --warm-up 1 --seconds 3 --rest 5"
+                                    + " --workloads fillseq,readrandom-2,readmissing,readreverse,seek+50,"
+                                    + "overwrite,cost after overwrite,ycsb,batches,deleterandom,"
+                                    + "scan-deleted,reopen,memory",
+                            SUITE_TRIAL,
+                            """
+                            The other workloads of db_bench, and YCSB with two threads and
+                            Zipf-distributed keys. `scan-deleted` is the first scan after
+                            99.9% of the keys were deleted. Opening includes the first get, in
+                            a new JVM. Resident memory excludes the page cache."""),
+                    new Part(
+                            "java",
+                            "Stores written in Java",
+                            50,
+                            List.of(),
+                            "--engines logkv,mvstore,mapdb,leveldb --entries 500000 --warm-up 1 --seconds 2"
+                                    + " --workloads fillrandom,readrandom,readseq",
+                            SUITE_TRIAL,
+                            """
+                            These stores fill slowly, so all have fewer entries here. Xodus is
+                            left out, because its fill would take too long."""),
+                    new Part(
+                            "compressible",
+                            "Compressible data",
+                            330,
+                            List.of(),
+                            "compressible --engines logkv-lz4,rocksdb-lz4,logkv",
+                            SUITE_TRIAL,
+                            """
+                            Three rounds with 800,000 trades as JSON, the same keys without
+                            values (`index`), and 30,000 documents of 32 trades. The trades
+                            are generated unless the command names a file. All stores write
+                            their log and do not sync it. After the fill, the store is
+                            compacted and closed, and its files are measured. For `get` and
+                            `scan`, RocksDB's block cache and LogKV's whole memory budget are
+                            256 MiB, more than any of the data sets; for `get-32m` they are 32
+                            MiB. RocksDB has its default 4 KiB blocks."""),
+                    new Part(
+                            "values",
+                            "Large values",
+                            240,
+                            List.of(),
+                            "--engines logkv,rocksdb-blob,lmdb --entries 2000000 --warm-up 1 --seconds 1.5"
+                                    + " --rest 5 --workloads values-1k,4k-fill,4k-read,4k-overwrite,"
+                                    + "64k-fill,64k-read,64k-overwrite",
+                            SUITE_TRIAL,
+                            """
+                            500,000 values of 1 KiB, 150,000 of 4 KiB and 10,000 of 64 KiB: a
+                            fill, random gets, and up to ten overwrites per value within 9
+                            seconds. RocksDB uses BlobDB, as its documentation advises for
+                            large values. LMDB updates in place and never syncs."""),
+                    new Part(
+                            "larger",
+                            "Larger than memory",
+                            370,
+                            List.of(MEMORY_LIMIT),
+                            "--engines logkv,rocksdb --memory-limit 1024 --memory-multiple 3 --seconds 20"
+                                    + " --workloads larger-fill,larger-get",
+                            SUITE_TRIAL + " --memory-multiple 0.005",
+                            """
+                            3 GiB of entries in a process that has 1 GiB of memory, page cache
+                            included. The heap and RocksDB's block cache have a quarter of
+                            that each."""),
+                    new Part(
+                            "sustained",
+                            "Sustained overwrites",
+                            365,
+                            List.of(),
+                            "--engines logkv,rocksdb --sustained 90 --rest 65 --workloads sustained",
+                            SUITE_TRIAL + " --sustained 1",
+                            """
+                            Random overwrites of 4 million entries, as fast as each store
+                            accepts them and for the same time. "put / live" is how often the
+                            data was overwritten, and "settled" is after an idle minute."""),
+                    new Part(
+                            "transactions",
+                            "Transactions",
+                            75,
+                            List.of(),
+                            "--engines logkv,rocksdb-optimistic,lmdb,mvstore --entries 300000"
+                                    + " --operations 2000000 --warm-up 1 --seconds 2 --workloads transactions",
+                            SUITE_TRIAL,
+                            """
+                            Each transaction increments a counter, and retries until it
+                            commits: on one thread with random keys, and on 2 and 8 threads
+                            with 100 hot keys. `get+put` is the same without a transaction."""),
+                    new Part(
+                            "shapes",
+                            "Application shapes",
+                            200,
+                            List.of(),
+                            "--engines logkv,lmdb,rocksdb-tombstones --steps 20000,500000 --warm-up 0.3"
+                                    + " --cpu-seconds 1 --workloads shapes",
+                            SUITE_TRIAL + " --steps 20,100",
+                            """
+                            A shape is an application's access pattern, written as one
+                            repeated step. Its cost should not grow with the number of steps.
+                            RocksDB has its options for tombstones."""),
+                    new Part(
+                            "server-rates",
+                            "Server: rates",
+                            200,
+                            List.of(LAUNCHER, REDIS, REDIS_BENCHMARK, KVROCKS),
+                            "server rates --seconds 0.7"
+                                    + " --tests set,get,incr,lpush,lpop,hset,zadd,zpopmin,lrange_100",
+                            RATES_TRIAL + " --requests 1600",
+                            """
+                            Tests of redis-benchmark. The servers take turns while the others
+                            are suspended. LogKV and Redis fsync once a second, and Kvrocks
+                            does not sync its WAL."""),
+                    new Part(
+                            "server-synced",
+                            "Server: synced writes",
+                            55,
+                            List.of(LAUNCHER, REDIS, REDIS_BENCHMARK),
+                            "server synced --seconds 1.5 --rounds 5 --warm-up-rounds 2",
+                            RATES_TRIAL + " --requests 1600",
+                            "SET with an fsync before each reply: `--sync`, and `appendfsync always` for Redis."),
+                    new Part(
+                            "server-bullmq",
+                            "Server: BullMQ",
+                            125,
+                            List.of(LAUNCHER, REDIS, NODE, NPM),
+                            "server bullmq --jobs 40000",
+                            "--jobs 100 --warm-up 20 --rounds 1",
+                            """
+                            One Node.js process adds and runs jobs with priorities, delays and
+                            retries, and then checks every job. Each of three rounds has a new
+                            server."""),
+                    new Part(
+                            "server-large",
+                            "Server: more data than memory",
+                            215,
+                            List.of(LAUNCHER, REDIS_BENCHMARK, MEMORY_LIMIT),
+                            "server large --keys 12000000 --seconds 5 --rest 30 --restarts 1",
+                            "--keys 2000 --seconds 0.1 --rest 1 --samples 100 --write-seconds 0.2",
+                            """
+                            One pipelined connection loads the keys, and clients without
+                            pipelining then use random ones. The key count and a sample are
+                            verified after each restart."""),
+                    new Part(
+                            "cluster-rates",
+                            "Cluster: beside etcd",
+                            125,
+                            List.of(LAUNCHER, ETCD),
+                            "cluster rates --keys 20000 --seconds 1.5 --warm-up-rounds 2"
+                                    + NODE_OPTIONS,
+                            RATES_TRIAL + " --seconds 0.1",
+                            """
+                            Three nodes with one shard and three members of etcd take turns,
+                            on loopback and one disk. Both fsync on a majority before they
+                            acknowledge a write, and reads are linearizable. The nodes run
+                            without the optimizing compiler, which is not the launcher's
+                            default."""),
+                    new Part(
+                            "cluster-failover",
+                            "Cluster: failover",
+                            45,
+                            List.of(LAUNCHER),
+                            "cluster failover --rounds 3" + NODE_OPTIONS,
+                            "--rounds 1 --seconds 0.2",
+                            """
+                            The longest wait of a writing client after a signal to the leader
+                            of three nodes. Every acknowledged write is read back."""));
+
+    private Parts() {}
+
+    static Part named(String name) {
+        return ALL.stream()
+                .filter(part -> part.name().equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "unknown part %s; must be one of %s"
+                                                .formatted(
+                                                        name,
+                                                        ALL.stream().map(Part::name).toList())));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.logkv.benchmarks.record;
+
+import dev.logkv.benchmarks.engine.EngineKind;
+import dev.logkv.benchmarks.engine.Engines;
+import dev.logkv.benchmarks.suite.EngineTables;
+import dev.logkv.benchmarks.suite.Markdown;
+import dev.logkv.benchmarks.suite.Summary;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The page of a record: the setup, a section for each part, the engines' settings, and the
+ * durations.
+ *
+ * @param setup what all parts have in common
+ * @param outcomes the parts that have run
+ * @param missing names the requirements of a part that are not met; empty if there is none
+ */
+record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, String> missing) {
+
+    private static final String METHOD =
+            "Each embedded store runs each family of workloads in a new JVM, and the stores alternate."
+                    + " Unless a part says otherwise, entries have 16-byte keys and incompressible"
+                    + " 100-byte values, puts are not synced, the heap and RocksDB's block cache have"
+                    + " 2 GiB each, and there is one round. The key-value workloads check every read."
+                    + " Servers share the cores with their clients. The directory `results` has every"
+                    + " round as JSON.";
+
+    String page() {
+        var page = new Markdown();
+        page.title("Benchmark record");
+        if (setup.trial()) {
+            page.paragraph(
+                    "**This is a trial at a tiny scale. Its figures mean nothing, and it may include"
+                            + " uncommitted changes.**");
+        }
+        List<String> absent =
+                Parts.ALL.stream()
+                        .filter(part -> !status(part).isEmpty())
+                        .map(part -> part.name() + " (" + status(part) + ")")
+                        .toList();
+        if (!absent.isEmpty()) {
+            page.paragraph("**Incomplete:** " + String.join(", ", absent) + ".");
+        }
+        page.properties("setup", properties());
+        page.paragraph(METHOD);
+        page.paragraph(Summary.LEGEND);
+        Parts.ALL.forEach(part -> section(page, part));
+        EngineTables.addTo(page, Engines.all().stream().filter(this::hasResults).toList());
+        page.section("Durations");
+        page.table(durations());
+        return page.toString().strip() + "\n";
+    }
+
+    /** Returns each part's estimate and real duration, and their sums. */
+    List<List<String>> durations() {
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("part", "started", "estimate", "duration", ""));
+        for (Part part : Parts.ALL) {
+            Outcome outcome = outcomes.get(part);
+            rows.add(
+                    List.of(
+                            part.name(),
+                            outcome == null ? "-" : outcome.started(),
+                            minutes(part.seconds()),
+                            outcome == null ? "-" : minutes(outcome.seconds()),
+                            status(part)));
+        }
+        rows.add(
+                List.of(
+                        "total",
+                        "",
+                        minutes(Parts.ALL.stream().mapToInt(Part::seconds).sum()),
+                        minutes(outcomes.values().stream().mapToLong(Outcome::seconds).sum()),
+                        ""));
+        return rows;
+    }
+
+    static String minutes(long seconds) {
+        return String.format(Locale.ROOT, "%d:%02d", seconds / 60, seconds % 60);
+    }
+
+    private Map<String, String> properties() {
+        var properties = new LinkedHashMap<String, String>();
+        properties.put("build", "`" + setup.commit() + "`");
+        properties.putAll(setup.machine());
+        Parts.ALL.stream()
+                .filter(outcomes::containsKey)
+                .map(outcomes::get)
+                .forEach(outcome -> properties.putAll(outcome.programs()));
+        return properties;
+    }
+
+    private void section(Markdown page, Part part) {
+        page.section(part.title());
+        if (!status(part).isEmpty()) {
+            page.paragraph("**This part is incomplete: " + status(part) + ".**");
+        }
+        Outcome outcome = outcomes.get(part);
+        if (outcome != null) {
+            page.paragraph(part.description());
+            page.paragraph(
+                    "    benchmarks/run.sh "
+                            + outcome.arguments().stream()
+                                    .map(word -> word.contains(" ") ? "'" + word + "'" : word)
+                                    .collect(Collectors.joining(" ")));
+            page.paragraph(outcome.summary().strip());
+        }
+    }
+
+    /** Returns why a part has no complete result; empty if it has one. */
+    private String status(Part part) {
+        Outcome outcome = outcomes.get(part);
+        if (outcome != null) {
+            return outcome.succeeded() ? "" : "FAILED with exit code " + outcome.exit();
+        }
+        String needs = missing.apply(part);
+        return needs.isEmpty() ? "not run yet" : "skipped, needs " + needs;
+    }
+
+    private boolean hasResults(EngineKind kind) {
+        return outcomes.values().stream()
+                .anyMatch(outcome -> outcome.results().path("engines").has(kind.name()));
+    }
+}

@@ -1,0 +1,149 @@
+package dev.logkv.benchmarks.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.benchmarks.suite.ReportFiles;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The plan, the stored outcomes and the report of a record whose parts are simulated. */
+class RecorderTest {
+
+    private static final Setup SETUP = new Setup("0123abcd", false, "", Map.of("JVM", "Test VM"));
+
+    private final StringWriter console = new StringWriter();
+    private final List<String> launched = new ArrayList<>();
+    private final Map<Requirement, String> available = new EnumMap<>(Requirement.class);
+
+    @TempDir Path path;
+
+    RecorderTest() {
+        EnumSet.allOf(Requirement.class).forEach(need -> available.put(need, ""));
+    }
+
+    @Test
+    void parts_estimates_addUpToAtMost55Minutes() {
+        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(55 * 60);
+    }
+
+    @Test
+    void arguments_trialAndTrades_replaceOptionsAndGoToOnePart() {
+        assertThat(Parts.named("server-bullmq").arguments(true, "t.csv"))
+                .containsExactly(
+                        "server", "bullmq", "--jobs", "100", "--warm-up", "20", "--rounds", "1");
+        assertThat(Parts.named("compressible").arguments(false, "t.csv"))
+                .endsWith("--trades", "t.csv");
+    }
+
+    @Test
+    void run_allPartsSucceed_writesOneReportWithTheSetupOnce() throws Exception {
+        available.put(Requirement.REDIS, "Redis 7");
+
+        assertThat(record(List.of(), "")).isTrue();
+
+        assertThat(launched).hasSameSizeAs(Parts.ALL);
+        assertThat(report())
+                .containsOnlyOnce("0123abcd")
+                .containsOnlyOnce("Test VM")
+                .containsOnlyOnce("| redis-server | Redis 7 |")
+                .containsSubsequence(
+                        "## Headline results",
+                        "    benchmarks/run.sh headline --engines",
+                        "tables of headline",
+                        "tables of cluster-failover",
+                        "| LogKV LZ4 | logkv-lz4 |",
+                        "## Durations")
+                .doesNotContain("Incomplete");
+        assertThat(path.resolve("results/shapes.json")).content().contains("\"logkv-lz4\":{}");
+        assertThat(path.resolve("chart.svg")).hasContent("<svg/>");
+    }
+
+    @Test
+    void run_failedAndSkippedParts_areReportedAndRunNextTime() throws Exception {
+        available.remove(Requirement.ETCD);
+
+        assertThat(record(List.of(), "classic")).isFalse();
+
+        assertThat(launched).contains("cluster-failover").doesNotContain("cluster-rates");
+        assertThat(console.toString()).containsSubsequence("SKIPPED: needs etcd", "== headline");
+        assertThat(report())
+                .contains("classic (FAILED with exit code 1), cluster-rates (skipped, needs etcd)");
+
+        available.put(Requirement.ETCD, "");
+        assertThat(record(List.of(), "")).isTrue();
+        assertThat(launched).containsExactly("classic", "cluster-rates");
+        assertThat(report()).contains("tables of headline").doesNotContain("Incomplete");
+    }
+
+    @Test
+    void run_namedPart_isRepeatedAlone() throws Exception {
+        record(List.of(Parts.named("shapes")), "");
+        record(List.of(Parts.named("shapes")), "");
+
+        assertThat(launched).containsExactly("shapes");
+        assertThat(report()).containsOnlyOnce("tables of shapes").contains("java (not run yet)");
+    }
+
+    @Test
+    void open_anotherSetup_isRefused() throws IOException {
+        var directory = new RecordDirectory(path);
+        directory.open(SETUP);
+
+        assertThatThrownBy(() -> directory.open(new Setup("0123abcd", true, "", SETUP.machine())))
+                .hasMessageContaining("use a new directory");
+        assertThat(directory.setup()).hasValue(SETUP);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "engine/src/A.java, true",
+        "pom.xml, true",
+        "out-2/setup.json, true",
+        "out/setup.json, false",
+        "README.md, false",
+        "docs/a.svg, false"
+    })
+    void affectsBuild_file_isTrueExceptForDocumentsAndTheRecord(String file, boolean expected) {
+        assertThat(Checkout.affectsBuild(file, Path.of("./out"))).isEqualTo(expected);
+    }
+
+    private boolean record(List<Part> named, String failing) throws Exception {
+        launched.clear();
+        var directory = new RecordDirectory(path);
+        directory.open(SETUP);
+        return new Recorder(directory, SETUP, available, new PrintWriter(console))
+                .run(
+                        named,
+                        (part, _, output) -> {
+                            launched.add(part.name());
+                            if (part.name().equals(failing)) {
+                                return 1;
+                            }
+                            Files.writeString(
+                                    output.resolve(ReportFiles.SUMMARY),
+                                    "tables of " + part.name());
+                            Files.writeString(
+                                    output.resolve(ReportFiles.RESULTS),
+                                    "{\"engines\":{\"logkv-lz4\":{}}}");
+                            Files.writeString(output.resolve("chart.svg"), "<svg/>");
+                            return 0;
+                        });
+    }
+
+    private String report() throws IOException {
+        return Files.readString(path.resolve(ReportFiles.REPORT));
+    }
+}
