@@ -103,12 +103,7 @@ public final class RecordCommand implements Callable<Integer> {
                         Files.createDirectories(stores));
         requireBuild(commit);
         directory.open(setup);
-        var recorder =
-                new Recorder(
-                        directory,
-                        setup,
-                        probe(named.isEmpty() ? Parts.ALL : named),
-                        spec.commandLine().getOut());
+        var recorder = new Recorder(directory, setup, probe(), spec.commandLine().getOut());
         boolean succeeded =
                 recorder.run(
                         named,
@@ -132,10 +127,10 @@ public final class RecordCommand implements Callable<Integer> {
         }
     }
 
-    private static Map<Requirement, String> probe(List<Part> parts) throws InterruptedException {
+    /** Probes for all parts, because the report also says why the unselected ones are missing. */
+    private static Map<Requirement, String> probe() throws InterruptedException {
         var available = new EnumMap<Requirement, String>(Requirement.class);
-        for (Requirement need :
-                parts.stream().flatMap(part -> part.needs().stream()).distinct().toList()) {
+        for (Requirement need : Requirement.values()) {
             need.probe().ifPresent(version -> available.put(need, version));
         }
         return available;
