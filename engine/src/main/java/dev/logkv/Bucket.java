@@ -131,7 +131,8 @@ public interface Bucket {
 
     /**
      * Applies a function to a value without copying it (a zero-copy read). The call allocates only
-     * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates.
+     * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates. A value in
+     * a compressed block is decompressed to the heap first.
      *
      * @param reader receives the value as a read-only memory segment, which is valid only until the
      *     function returns. Concurrent calls of this method run the function concurrently. It

@@ -473,7 +473,8 @@ public interface LogKV extends Bucket, AutoCloseable {
     /**
      * Flushes, runs a full compaction and waits for it. This reclaims the space of all data that
      * was overwritten, deleted or expired before the call, unless an open snapshot can see it. It
-     * also frees the log's preallocated space.
+     * also frees the log's preallocated space, and converts all files to the configured {@linkplain
+     * Options.Builder#compression compression}.
      *
      * <p>A full compaction rewrites much of the store. Writes can continue meanwhile, but the call
      * does not wait for their data to be compacted. The store compacts automatically in the

@@ -248,6 +248,27 @@ public final class Operation {
         return Keys.equal(bytes, at, key);
     }
 
+    /** Returns the end offset of the operation at an offset, without needing an instance. */
+    public static long endOf(MemorySegment bytes, long offset) {
+        long head = commonHead(bytes, offset);
+        if (head != 0) {
+            return offset + headBytesOf(head) + keyBytesOf(head) + valueBytesOf(head);
+        }
+        long at = offset + 1;
+        at += Varint.bytes(Varint.read(bytes, at));
+        int keyBytes = Varint.read(bytes, at);
+        at += Varint.bytes(keyBytes);
+        byte kind = bytes.get(Layouts.U8, offset);
+        if (OperationKind.hasValue(kind)) {
+            int valueBytes = Varint.read(bytes, at);
+            at += Varint.bytes(valueBytes) + (long) storedBytes(kind, valueBytes);
+            if (OperationKind.expires(kind)) {
+                at += Long.BYTES;
+            }
+        }
+        return at + keyBytes;
+    }
+
     /**
      * Writes the header and the key of an operation.
      *

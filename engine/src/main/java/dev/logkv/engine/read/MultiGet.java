@@ -94,10 +94,13 @@ final class MultiGet {
         if (table == null) {
             return null;
         }
+        long entry = table.locateAt(places[number], bucket, key, sequence);
+        if (entry < 0) {
+            return null;
+        }
         Operation found = new Operation();
-        return table.findAt(places[number], bucket, key, sequence, found) == Table.ABSENT
-                ? null
-                : found;
+        table.read(entry, found);
+        return found;
     }
 
     /**

@@ -359,7 +359,6 @@ public final class ReadPath {
             View view, long hash, int bucket, byte[] key, long sequence) {
         long prefix = Keys.prefix(key);
         TableRun[] runs = view.runs;
-        Operation found = new Operation();
         for (TableRun run : runs) {
             Table table = run.tableFor(bucket, key, prefix);
             if (table == null) {
@@ -370,13 +369,22 @@ public final class ReadPath {
                         table.hasRangeDeletions()
                                 ? table.rangeDeletions().covering(bucket, key, sequence)
                                 : RangeDeletions.NOT_COVERED;
-                long written =
-                        run == runs[runs.length - 1]
-                                ? table.findLast(hash, bucket, key, sequence, found)
-                                : table.find(hash, bucket, key, sequence, found);
-                if (written != Table.ABSENT) {
-                    boolean covered = covering != RangeDeletions.NOT_COVERED && written < covering;
-                    return covered ? null : found;
+                long entry = table.locate(hash, bucket, key, sequence);
+                if (entry != Table.ABSENT) {
+                    Operation found = new Operation();
+                    long written;
+                    if (entry != Table.UNKNOWN) {
+                        written = table.read(entry, found);
+                    } else if (run == runs[runs.length - 1]) {
+                        written = table.findLast(hash, bucket, key, sequence, found);
+                    } else {
+                        written = table.find(hash, bucket, key, sequence, found);
+                    }
+                    if (written != Table.ABSENT) {
+                        boolean covered =
+                                covering != RangeDeletions.NOT_COVERED && written < covering;
+                        return covered ? null : found;
+                    }
                 }
                 if (covering != RangeDeletions.NOT_COVERED) {
                     return null;

@@ -5,8 +5,8 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 
 /**
- * Point lookups that know a key's block, but not its offset. That is the case in a compressed
- * table, after a search of the index, and for old versions in later blocks. Thread-safe.
+ * Point lookups that know a key's block, but not its offset. They work in any table, and serve
+ * where {@link PointLookup} has no shortcut. Thread-safe.
  */
 final class BlockLookup {
     /** Returned instead of a sequence number if the key is not where it was searched. */
@@ -49,7 +49,7 @@ final class BlockLookup {
     }
 
     /** Like {@link Table#find}, given that no block up to this one has a visible version. */
-    long findAfter(int passed, int bucket, byte[] key, long sequenceMax, Operation view) {
+    private long findAfter(int passed, int bucket, byte[] key, long sequenceMax, Operation view) {
         // Many snapshots keep many versions, so search their blocks exponentially.
         int first = passed;
         int step = 1;

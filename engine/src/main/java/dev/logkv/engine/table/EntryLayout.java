@@ -26,6 +26,13 @@ final class EntryLayout {
         return entry + Varlong.bytesAt(bytes, entry);
     }
 
+    /** Positions a view at the operation of an entry, and returns its sequence number. */
+    static long read(MemorySegment bytes, long entry, Operation view) {
+        long sequence = Varlong.read(bytes, entry);
+        view.at(bytes, entry + Varlong.bytes(sequence));
+        return sequence;
+    }
+
     /**
      * Checks the structure of a block, which a checksum cannot guarantee: complete entries must
      * fill it exactly, and its offset array must point to them.

@@ -1,6 +1,5 @@
 package dev.logkv.engine.table;
 
-import static dev.logkv.engine.table.BlockLookup.OTHER_KEY;
 import static dev.logkv.engine.table.LocatorLayout.WIDE;
 
 import dev.logkv.LogKVException;
@@ -10,10 +9,14 @@ import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The point lookups of an open {@link Table}. In an uncompressed table, the locator leads straight
- * to an entry in the mapping. Everything else is left to {@link BlockLookup}. Thread-safe.
+ * The point lookups of an open {@link Table}. In an uncompressed table that fits into memory, the
+ * locator leads straight to an entry in the mapping. Everything else is left to {@link
+ * BlockLookup}. Thread-safe.
  */
 final class PointLookup {
+    /** Returned instead of an offset if an entry has another key. */
+    private static final long OTHER_KEY = -3;
+
     /** The limit of {@link #absences}, in both directions. */
     private static final int ABSENCES_MAX = 64;
 
@@ -24,7 +27,10 @@ final class PointLookup {
     private final long blocksEnd;
     private final boolean mayBypassLocator;
 
-    /** Whether the locator has entry offsets, and all entries can be read in the mapping. */
+    /**
+     * Whether the locator is intact and has entry offsets, and all entries can be read in the
+     * mapping.
+     */
     private final boolean isDirect;
 
     /**
@@ -46,7 +52,7 @@ final class PointLookup {
         this.byBlock = new BlockLookup(contents);
         this.blocksEnd = footer.locatorOffset();
         this.mayBypassLocator = mayBypassLocator;
-        this.isDirect = !footer.isPacked() && footer.compression() == 0;
+        this.isDirect = !footer.isPacked() && footer.compression() == 0 && !mayBypassLocator;
         this.bases = new long[isDirect ? contents.index().blocks() : 0];
     }
 
@@ -61,10 +67,12 @@ final class PointLookup {
      *     the blocks
      */
     long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        long entry = locate(hash, bucket, key, sequenceMax);
+        if (entry != Table.UNKNOWN) {
+            return entry == Table.ABSENT ? entry : EntryLayout.read(file, entry, view);
+        }
         try {
-            return isDirect
-                    ? search(hash, bucket, key, sequenceMax, view)
-                    : byBlock.findByLocator(hash, bucket, key, sequenceMax, view);
+            return byBlock.findByLocator(hash, bucket, key, sequenceMax, view);
         } catch (IndexOutOfBoundsException outside) {
             throw locator.misled("points outside the data blocks");
         } catch (LogKVException.Corruption cause) {
@@ -89,18 +97,15 @@ final class PointLookup {
         return Math.max(found, Table.ABSENT);
     }
 
-    private long search(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+    /** See {@link Table#locate}. */
+    long locate(long hash, int bucket, byte[] key, long sequenceMax) {
         long lines = locator.lines();
-        if (lines == 0) {
-            return Table.ABSENT;
+        if (!isDirect || lines == 0 || contents.isMemoryScarce()) {
+            return Table.UNKNOWN;
         }
         long tag = WIDE.tag(hash);
         long home = LocatorLayout.home(hash, lines);
-        boolean scarce = contents.isMemoryScarce();
         for (long line = home; ; line = locator.next(line, home)) {
-            if (scarce) {
-                contents.loadLine(line);
-            }
             long at = locator.lineOffset(line);
             long slot = 0;
             for (int i = 0; i < LocatorLayout.LINE_BYTES; i += WIDE.slotBytes()) {
@@ -109,13 +114,9 @@ final class PointLookup {
                     return Table.ABSENT;
                 }
                 if (WIDE.tagOf(slot) == tag) {
-                    long place = WIDE.placeOf(slot);
-                    if (scarce) {
-                        contents.loadBlock(LocatorLayout.block(place));
-                    }
-                    long found = newest(place, bucket, key, sequenceMax, view);
-                    if (found != OTHER_KEY) {
-                        return found;
+                    long entry = locateAt(WIDE.placeOf(slot), bucket, key, sequenceMax);
+                    if (entry != OTHER_KEY) {
+                        return entry;
                     }
                 }
             }
@@ -158,51 +159,44 @@ final class PointLookup {
         return base > 0 && offset < blocksEnd ? offset : Table.ABSENT;
     }
 
-    /** See {@link Table#findAt}. */
-    long findAt(long guess, int bucket, byte[] key, long sequenceMax, Operation view) {
+    /** See {@link Table#locateAt}; returns {@link #OTHER_KEY} if the entry has another key. */
+    long locateAt(long place, int bucket, byte[] key, long sequenceMax) {
         try {
-            return Math.max(newest(guess, bucket, key, sequenceMax, view), Table.ABSENT);
+            return visible(
+                    LocatorLayout.block(place),
+                    LocatorLayout.offset(place),
+                    bucket,
+                    key,
+                    sequenceMax);
         } catch (IndexOutOfBoundsException outside) {
             throw locator.misled("points outside the data blocks");
         }
     }
 
-    /**
-     * Like {@link BlockLookup#findFrom}, from an entry.
-     *
-     * @param place the address of the key's newest version, or of an entry with a different key
-     */
-    private long newest(long place, int bucket, byte[] key, long sequenceMax, Operation view) {
-        int block = LocatorLayout.block(place);
-        long entry = base(block) + LocatorLayout.offset(place);
-        long sequence = Varlong.read(file, entry);
-        long operation = entry + Varlong.bytes(sequence);
-        if (!Operation.isOn(file, operation, bucket, key)) {
-            return OTHER_KEY;
-        }
-        // The end of this block's entries would be a stricter limit, but reading it from the index
-        // would cost every read another cache miss.
-        if (view.at(file, operation).end() > blocksEnd) {
-            throw locator.misled("points to an invalid entry in block " + block);
-        }
-        return sequence <= sequenceMax ? sequence : older(block, bucket, key, sequenceMax, view);
-    }
-
-    /** Searches the versions of a key that follow the one in the view. */
-    private long older(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
-        long end = base(block) + contents.index().entriesEnd(block);
-        for (long entry = view.end(); entry < end; entry = view.end()) {
+    /** Steps from an entry over the versions that are too new, up to the end of its block. */
+    private long visible(int block, int offset, int bucket, byte[] key, long sequenceMax) {
+        long base = base(block);
+        long entry = base + offset;
+        while (true) {
             long sequence = Varlong.read(file, entry);
             long operation = entry + Varlong.bytes(sequence);
             if (!Operation.isOn(file, operation, bucket, key)) {
-                return Table.ABSENT;
+                return entry == base + offset ? OTHER_KEY : Table.ABSENT;
             }
-            view.at(file, operation);
+            long next = Operation.endOf(file, operation);
+            // The end of this block's entries would be a stricter limit, but reading it from the
+            // index would cost every read another cache miss.
+            if (next > blocksEnd) {
+                throw locator.misled("points to an invalid entry in block " + block);
+            }
             if (sequence <= sequenceMax) {
-                return sequence;
+                return entry;
             }
+            if (next >= base + contents.index().entriesEnd(block)) {
+                return Table.UNKNOWN;
+            }
+            entry = next;
         }
-        return byBlock.findAfter(block, bucket, key, sequenceMax, view);
     }
 
     private long base(int block) {

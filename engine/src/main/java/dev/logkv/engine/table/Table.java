@@ -41,7 +41,7 @@ public final class Table {
      */
     public static final long ABSENT = -1;
 
-    /** Returned by {@link #guess} if one locator line is inconclusive. */
+    /** Returned by a shortcut, {@link #locate} or {@link #guess}, that is inconclusive. */
     public static final long UNKNOWN = -2;
 
     /** Enough for the footer and the bounds, unless their keys are unusually long. */
@@ -207,7 +207,6 @@ public final class Table {
 
     /**
      * Finds the newest operation on a key that is visible to a reader. Ignores range deletions.
-     * Allocates nothing, unless the table is compressed or memory is scarce.
      *
      * @param hash the hash of the bucket and the key
      * @param sequenceMax the newest sequence number visible to the reader
@@ -216,6 +215,24 @@ public final class Table {
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
         return lookup().find(hash, bucket, key, sequenceMax, view);
+    }
+
+    /**
+     * A shortcut for {@link #find} that needs no view. The caller's view then stays in the caller,
+     * and the JIT compiler need not allocate it.
+     *
+     * @return the entry's offset for {@link #read}, {@link #ABSENT}, or {@link #UNKNOWN} if only
+     *     {@link #find} can tell
+     */
+    public long locate(long hash, int bucket, byte[] key, long sequenceMax) {
+        return lookup().locate(hash, bucket, key, sequenceMax);
+    }
+
+    /**
+     * Positions a view at a {@linkplain #locate located} entry, and returns its sequence number.
+     */
+    public long read(long entry, Operation view) {
+        return EntryLayout.read(bytes, entry, view);
     }
 
     /**
@@ -257,12 +274,13 @@ public final class Table {
     }
 
     /**
-     * Completes a lookup from the result of {@link #guess}. Returns the same as {@link #find} if
-     * the guess was right. {@link #ABSENT} means that the guess was wrong, or that all versions of
-     * the key are too new for the reader.
+     * Completes a lookup from the result of {@link #guess}.
+     *
+     * @return the entry's offset for {@link #read}, or a negative number if a regular lookup is
+     *     needed
      */
-    public long findAt(long guess, int bucket, byte[] key, long sequenceMax, Operation view) {
-        return lookup().findAt(guess, bucket, key, sequenceMax, view);
+    public long locateAt(long guess, int bucket, byte[] key, long sequenceMax) {
+        return lookup().locateAt(guess, bucket, key, sequenceMax);
     }
 
     /** Returns the range deletions. */
