@@ -40,7 +40,7 @@ public interface BlockCompressor {
      *
      * @param source the compressed bytes; not modified
      * @param sourceBytes the number of compressed bytes, from the start of {@code source}
-     * @param target receives the output at offset 0; it need not be zeroed, and may be longer
+     * @param target receives the output at offset 0
      * @param targetBytes the uncompressed length, in bytes
      * @throws RuntimeException if the output is not exactly {@code targetBytes} bytes long
      */

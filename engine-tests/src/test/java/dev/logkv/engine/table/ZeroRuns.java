@@ -1,7 +1,5 @@
 package dev.logkv.engine.table;
 
-import java.util.Arrays;
-
 import dev.logkv.BlockCompressor;
 
 /**
@@ -38,7 +36,6 @@ public final class ZeroRuns implements BlockCompressor {
 
     @Override
     public void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        Arrays.fill(target, 0, targetBytes, (byte) 0);
         int to = 0;
         for (int from = 0; from < sourceBytes; from++) {
             if (source[from] != 0) {
