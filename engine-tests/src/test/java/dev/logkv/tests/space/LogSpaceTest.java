@@ -188,6 +188,23 @@ class LogSpaceTest {
         checkContent(restored, VALUE_BYTES);
     }
 
+    @Test
+    void put_afterARestoreWithATinySegment_growsSegmentsToTheFullSize() {
+        Path repository = root.resolve("repository");
+        Path restored = root.resolve("restored");
+        try (LogKV db = open()) {
+            fillIntoFullSegment(db, VALUE_BYTES);
+            db.flush();
+            Backup.in(repository).create(store());
+        }
+        Backup.in(repository).restore(restored);
+
+        try (LogKV db = LogKV.open(restored, OPTIONS)) {
+            put(db, 3_000, VALUE_BYTES);
+            assertThat(db.stats().segments().getLast().capacityBytes()).isEqualTo(FULL_BYTES);
+        }
+    }
+
     private Path store() {
         return root.resolve("store");
     }

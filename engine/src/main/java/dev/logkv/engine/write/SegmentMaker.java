@@ -60,9 +60,12 @@ final class SegmentMaker {
         this.entriesMax = MemtableMemory.entriesIn(indexBytesMax);
     }
 
-    /** Returns whether a segment's length is typical, and so a basis for sizing later segments. */
+    /**
+     * Returns whether a segment's length is typical, and so a basis for sizing later segments. A
+     * tiny predecessor, as after a restore or on a full disk, counts as a first segment.
+     */
     static boolean isUsual(long capacity, long previousBytes) {
-        return capacity <= GROWTH_MAX * previousBytes;
+        return capacity <= GROWTH_MAX * Math.max(previousBytes, SegmentSizes.FIRST_BYTES);
     }
 
     /**
