@@ -31,6 +31,8 @@ import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.memtable.Memtable;
+import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.table.StoredCompression;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSalvage;
 import dev.logkv.engine.table.TableSettings;
@@ -84,6 +86,7 @@ final class StoreRepair {
     private final List<EntryCursor> cursors = new ArrayList<>();
     private final List<RangeDeletion> deletions = new ArrayList<>();
     private final List<VersionChange> segments = new ArrayList<>();
+    private final List<StoredCompression.Found> compressions = new ArrayList<>();
     private final RepairedCatalog catalog = new RepairedCatalog();
     private long sequenceMax;
     private long logSegmentMax;
@@ -92,9 +95,6 @@ final class StoreRepair {
     private @Nullable Loss missing;
 
     private long missingSequence;
-
-    /** The size of the largest table so far, whose compression the new store uses. */
-    private long largestBytes;
 
     /**
      * Prepares a repair.
@@ -134,17 +134,17 @@ final class StoreRepair {
      */
     RepairReport run() throws IOException {
         Inventory inventory = Inventory.of(source, files, report);
-        settings =
-                new TableSettings(
-                        StoreIds.repaired(inventory.storeId(), settings.storeId()),
-                        settings.hashSeed(),
-                        settings.blockBytes(),
-                        null);
         try (Arena arena = source.newArena()) {
             progress.expect(source, inventory.tables(), files.segments());
             for (Inventory.FoundTable table : inventory.tables()) {
                 open(table, inventory.storeId(), arena);
             }
+            settings =
+                    new TableSettings(
+                            StoreIds.repaired(inventory.storeId(), settings.storeId()),
+                            settings.hashSeed(),
+                            settings.blockBytes(),
+                            Compressors.of(StoredCompression.of(compressions)));
             LogAnchor anchor = anchor(inventory);
             try (StoredLog log =
                             StoredLog.open(
@@ -207,7 +207,7 @@ final class StoreRepair {
             sequenceMax = Math.max(sequenceMax, table.sequenceMax());
             logSegmentMax = Math.max(logSegmentMax, table.logSegmentMax());
             progress.examined(table.fileBytes());
-            compressAs(table);
+            compressions.add(table.compression(found.number()));
             if (!table.isVouchedFor()) {
                 report.doubt(
                         "the end of "
@@ -216,19 +216,6 @@ final class StoreRepair {
                                 + " The complete entries before that were copied, but"
                                 + " corruption in them cannot be detected");
             }
-        }
-    }
-
-    /** Uses the compression of the largest table; a small one may have nothing compressible. */
-    private void compressAs(TableSalvage table) {
-        if (table.fileBytes() > largestBytes) {
-            largestBytes = table.fileBytes();
-            settings =
-                    new TableSettings(
-                            settings.storeId(),
-                            settings.hashSeed(),
-                            settings.blockBytes(),
-                            table.compressor());
         }
     }
 

@@ -15,26 +15,39 @@ import java.util.OptionalLong;
 /** Infers from a store's tables with which compression it was last written. */
 public final class StoredCompression {
 
-    private record Found(long number, long bytes, int version, boolean isLz4) {}
+    /**
+     * What one table records.
+     *
+     * @param version its format version
+     * @param compression the id of its compressor, or 0
+     */
+    public record Found(long number, long bytes, int version, byte compression) {
+
+        private boolean isLz4() {
+            return compression == Compression.LZ4.id();
+        }
+    }
 
     private StoredCompression() {}
 
     /** See {@link dev.logkv.LogKV#compressionOf}. */
     public static Compression of(Directory directory) throws IOException {
-        return isLz4(intactTables(directory)) ? Compression.LZ4 : Compression.NONE;
+        return of(intactTables(directory));
     }
 
     /**
      * The newest table decides, unless the largest was compressed in format version 1, in which a
      * table without a compressible block does not record its compressor.
      */
-    private static boolean isLz4(List<Found> tables) {
+    public static Compression of(List<Found> tables) {
         if (tables.isEmpty()) {
-            return false;
+            return Compression.NONE;
         }
         Found newest = Collections.max(tables, Comparator.comparingLong(Found::number));
         Found largest = Collections.max(tables, Comparator.comparingLong(Found::bytes));
-        return newest.isLz4() || (largest.isLz4() && largest.version() == TableHeader.PLAIN);
+        return newest.isLz4() || (largest.isLz4() && largest.version() == TableHeader.PLAIN)
+                ? Compression.LZ4
+                : Compression.NONE;
     }
 
     /** Skips tables that are unfinished or corrupt, or that a running writer has just deleted. */
@@ -48,10 +61,7 @@ public final class StoredCompression {
                 if (file != null && id >= 0 && file.read(0, header) == Envelope.BYTES) {
                     tables.add(
                             new Found(
-                                    number.getAsLong(),
-                                    file.size(),
-                                    Envelope.version(header),
-                                    id == Compression.LZ4.id()));
+                                    number.getAsLong(), file.size(), Envelope.version(header), id));
                 }
             }
         }

@@ -39,7 +39,6 @@ public final class TableSalvage implements EntryCursor {
     private final BlockIndex index;
     private final boolean indexIsWhole;
     private final boolean vouchedFor;
-    private final @Nullable BlockCompressor compressor;
     private final TableContents contents;
     private final BlockCursor entries;
     private final BitSet whole = new BitSet();
@@ -84,7 +83,7 @@ public final class TableSalvage implements EntryCursor {
                         .filter(SegmentId::isOfLog)
                         .max()
                         .orElse(0);
-        this.compressor = Compressors.forReading(footer.compression(), name);
+        BlockCompressor compressor = Compressors.forReading(footer.compression(), name);
         this.contents = new TableContents(bytes, footer, index, name, compressor, null, false);
         this.entries = new BlockCursor(contents);
         this.deletions = wholeDeletions();
@@ -209,9 +208,10 @@ public final class TableSalvage implements EntryCursor {
         return logSegmentMax;
     }
 
-    /** Returns the table's compressor, or null if it is uncompressed. */
-    public @Nullable BlockCompressor compressor() {
-        return compressor;
+    /** Returns what the table with this number records about its compression. */
+    public StoredCompression.Found compression(long number) {
+        return new StoredCompression.Found(
+                number, fileBytes(), footer.version(), footer.compression());
     }
 
     /** Returns the length of the file, in bytes. */
