@@ -59,7 +59,10 @@ final class SmallSuite implements Consumer<String> {
 
     private static final int MODEL_OPERATIONS = 2_000;
     private static final int TRANSACTIONS = 1_000;
-    private static final int DELETE_HEAVY_SEEDS = 9;
+
+    /** One seed for each configuration, and one that finds a rarely visible bug in skipping. */
+    private static final List<Integer> DELETE_HEAVY_SEEDS = List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 31);
+
     private static final int HEAP_STRIDE = Integer.getInteger("logkv.heap.stride", 199);
 
     @Override
@@ -138,7 +141,7 @@ final class SmallSuite implements Consumer<String> {
 
     private static void deleteHeavy(String suite) {
         List<ModelOptions> sets = ModelOptions.sets(Compression.NONE);
-        for (int seed = 0; seed < DELETE_HEAVY_SEEDS; seed++) {
+        for (int seed : DELETE_HEAVY_SEEDS) {
             ModelOptions options = sets.get(seed % sets.size());
             switch (suite) {
                 case "model" ->
