@@ -1,9 +1,8 @@
 package dev.logkv.testkit;
 
-import dev.logkv.Options;
 import dev.logkv.Compression;
-
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.Verification;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;

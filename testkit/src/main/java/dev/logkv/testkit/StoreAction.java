@@ -1,7 +1,6 @@
 package dev.logkv.testkit;
 
 import dev.logkv.Compression;
-
 import dev.logkv.Durability;
 import java.util.List;
 

@@ -1,10 +1,9 @@
 package dev.logkv.testkit;
 
-import dev.logkv.Compression;
-
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
+import dev.logkv.Compression;
 import dev.logkv.engine.compaction.TreeShape;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.logkv.engine.table;
 
-import java.util.stream.Stream;
-
 import static dev.logkv.build.Utf8.bytes;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
@@ -19,6 +17,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Fuzzes table reading: open, scans in both directions, lookups, verify, dump and salvage. If a

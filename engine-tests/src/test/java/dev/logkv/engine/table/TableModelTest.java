@@ -1,10 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.Compression;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.Compression;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.testkit.RandomKeys;

@@ -1,28 +1,27 @@
 package dev.logkv.tests.compat;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.stream.Stream;
-import java.nio.file.Files;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.logkv.Compression;
-
 import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Bucket;
+import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.testkit.GoldenKind;
 import dev.logkv.testkit.GoldenStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 

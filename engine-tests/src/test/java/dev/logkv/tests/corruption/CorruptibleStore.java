@@ -1,11 +1,9 @@
 package dev.logkv.tests.corruption;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.Compression;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Bucket;
+import dev.logkv.Compression;
 import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
@@ -16,6 +14,7 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.testkit.Change;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;

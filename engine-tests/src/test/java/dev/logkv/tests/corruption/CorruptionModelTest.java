@@ -1,7 +1,5 @@
 package dev.logkv.tests.corruption;
 
-import dev.logkv.testkit.Compressed;
-
 import static dev.logkv.tests.corruption.CorruptibleStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +10,7 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.version.Version;
+import dev.logkv.testkit.Compressed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;

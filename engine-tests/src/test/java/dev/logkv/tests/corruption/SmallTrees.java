@@ -1,14 +1,13 @@
 package dev.logkv.tests.corruption;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.Compression;
-
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
+import dev.logkv.Compression;
 import dev.logkv.Options;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.testkit.Change;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.WorkloadScript;
 import java.io.IOException;

@@ -1,9 +1,7 @@
 package dev.logkv.tests.fault;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.Compression;
-
 import dev.logkv.Bucket;
+import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.Event;
 import dev.logkv.LogKV;
@@ -12,6 +10,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.build.Effort;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,7 +1,5 @@
 package dev.logkv.tests.fault;
 
-import org.junit.jupiter.params.provider.CsvSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.ChildJvm;
@@ -11,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that a read of an unreadable memory-mapped page throws an I/O exception, rather than

@@ -1,11 +1,9 @@
 package dev.logkv.tests.model;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.Compression;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Codec;
+import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
@@ -14,6 +12,7 @@ import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.DirectoryNode;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedLocation;

@@ -1,7 +1,6 @@
 package dev.logkv.tests.seeded;
 
 import dev.logkv.Compression;
-
 import dev.logkv.engine.log.retention.HoldCrashTest;
 import dev.logkv.engine.log.tailing.BatchReaderModelTest;
 import dev.logkv.engine.store.StoreAccess;

@@ -1,12 +1,11 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.engine.log.values.ValueSegment;
-import dev.logkv.engine.log.RecordFormat;
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.entry.Operation;
-
 import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.SegmentId;
+import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.CompressionTrial;
 import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.version.Run;
