@@ -68,7 +68,7 @@ final class LogShrinker {
     private void attempt(Cleanup.Step step) throws Exception {
         try {
             step.run();
-        } catch (IOException | LogKVException e) {
+        } catch (IOException | LogKVException | InternalError e) {
             if (!(e instanceof LogKVException.OutOfSpace) && !FullDevice.isReasonOf(e)) {
                 parts.events().warn("the log's unused space was not freed: %s", e);
             }
