@@ -2,11 +2,18 @@ package dev.logkv.tests.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Stats;
+import dev.logkv.testkit.Faults;
+import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,6 +52,30 @@ class IndexMemoryTest {
 
         assertThat(store.db().stats().indexBytes()).isLessThanOrEqualTo((long) budgetMib << 20);
         store.db().close();
+    }
+
+    /** Memtables that grow from nothing take several times as much, which stalls the writers. */
+    @Test
+    void open_manyUnflushedSegments_needsAboutTheMemoryOfTheirEntries() throws IOException {
+        Options options = Options.builder().segmentBytes(256 << 10).build();
+        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+            fs.faults()
+                    .failFrom(
+                            EnumSet.allOf(FileOperation.class),
+                            ".*[.]table",
+                            1,
+                            Faults.Kind.NO_SPACE);
+            try (LogKV db = SimulatedStore.open(fs, options, 1, new VirtualClock()).db()) {
+                for (int i = 0; i < 12_000; i++) {
+                    db.put(key(i), new byte[100]);
+                }
+            }
+            try (LogKV db = SimulatedStore.open(fs, options, 1, new VirtualClock()).db()) {
+                Stats stats = db.stats();
+                assertThat(stats.entries()).isEqualTo(12_000);
+                assertThat(stats.indexBytes()).isLessThan(40 * stats.entries());
+            }
+        }
     }
 
     private static byte[] key(long number) {

@@ -20,6 +20,9 @@ import java.util.List;
  */
 final class RecoveredIndexes implements LogSink, AutoCloseable {
 
+    /** Limits the estimate for a short segment that follows a long one. */
+    private static final int SMALL_ENTRY_BYTES = 16;
+
     private final MemoryAllocator allocator;
     private final long hashSeed;
     private final int longFrom;
@@ -37,9 +40,17 @@ final class RecoveredIndexes implements LogSink, AutoCloseable {
 
     @Override
     public void segment(SegmentHeader header, MemorySegment bytes) {
-        // The entry count is not known until the end, so let the memtable grow.
-        MemtableMemory memory = new MemtableMemory(allocator, 0);
+        MemtableMemory memory = new MemtableMemory(allocator, expectedEntries(bytes.byteSize()));
         memtables.add(new Memtable(memory, bytes, header.firstSequence(), hashSeed, longFrom));
+    }
+
+    /**
+     * Estimates a segment's entries from the previous segment, with a margin. A memtable that grows
+     * keeps its outgrown arrays, and several such memtables would exceed the memory budget.
+     */
+    private long expectedEntries(long segmentBytes) {
+        long previous = memtables.isEmpty() ? 0 : memtables.getLast().entries();
+        return Math.min(previous + previous / 4, segmentBytes / SMALL_ENTRY_BYTES);
     }
 
     @Override
