@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param segments the log segments, oldest first; the last one is the active segment
  * @param logBytes the size of all records in the log, in bytes
  * @param diskBytes the size of all segments and tables, including preallocated and obsolete ones,
- *     in bytes
+ *     in bytes. A read-only store omits the segments that are kept for feeds and backups
  * @param freeBytes the free disk space, in bytes; 0 if it cannot be determined, as when the
  *     directory is gone, or {@link Long#MAX_VALUE} if the disk has no fixed size
  * @param entries the number of operations in the memtables, including those that were later

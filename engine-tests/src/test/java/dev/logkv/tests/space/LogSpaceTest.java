@@ -126,6 +126,8 @@ class LogSpaceTest {
                 fillIntoFullSegment(db, VALUE_BYTES);
                 db.compact();
                 assertThat(sizes(store(), ".log")).contains(FULL_BYTES);
+                assertThat(db.stats().diskBytes())
+                        .isGreaterThanOrEqualTo(total(store(), ".log") + total(store(), ".table"));
                 db.sync();
                 checkFeed(feed);
             }

@@ -52,6 +52,7 @@ final class StatsReport {
                     logBytes,
                     segments.stream().mapToLong(SegmentStats::capacityBytes).sum()
                             + parts.supply().preparedBytes()
+                            + parts.finished().heldBytes()
                             + tree.bytes()
                             + tree.valueBytes()
                             + tree.releasableBytes(),
