@@ -67,7 +67,7 @@ class IndexMemoryTest {
                             Faults.Kind.NO_SPACE);
             try (LogKV db = SimulatedStore.open(fs, options, 1, new VirtualClock()).db()) {
                 for (int i = 0; i < 12_000; i++) {
-                    db.put(key(i), new byte[100]);
+                    db.put(key(i), new byte[90]);
                 }
             }
             try (LogKV db = SimulatedStore.open(fs, options, 1, new VirtualClock()).db()) {
