@@ -9,6 +9,8 @@ import static dev.logkv.lz4.Lz4Format.LENGTH_BYTE_MAX;
 import static dev.logkv.lz4.Lz4Format.MATCH_MIN;
 import static dev.logkv.lz4.Lz4Format.word;
 
+import java.util.Arrays;
+
 /**
  * Encodes one LZ4 block. It looks for a match of eight bytes before it accepts one of four, with a
  * hash table for each. Records repeat short strings in many contexts, and the longer context finds
@@ -25,14 +27,24 @@ final class Lz4Encoder {
     /** The bytes of a sequence besides its literals and full length bytes, at most. */
     private static final int SEQUENCE_OVERHEAD = 5;
 
+    private static final int LONG_MATCHES = 0;
+
+    /**
+     * Reused, because the hash tables are larger than a block. Only background threads compress.
+     */
+    private static final ThreadLocal<char[]> POSITIONS =
+            ThreadLocal.withInitial(() -> new char[2 << HASH_BITS_MAX]);
+
     private final byte[] source;
     private final int sourceBytes;
     private final byte[] target;
     private final int hashShift;
 
-    // The low 16 bits of the latest position for each hash of eight and of four bytes.
-    private final char[] longMatches;
-    private final char[] shortMatches;
+    /** The low 16 bits of the latest position for each hash: first of eight bytes, then of four. */
+    private final char[] positions = POSITIONS.get();
+
+    /** The index of the second hash table. */
+    private final int shortMatches;
 
     private int out;
 
@@ -43,8 +55,8 @@ final class Lz4Encoder {
         int sizeBits = Integer.SIZE - Integer.numberOfLeadingZeros(sourceBytes);
         int bits = Math.clamp(sizeBits - 1L, HASH_BITS_MIN, HASH_BITS_MAX);
         this.hashShift = Long.SIZE - bits;
-        this.longMatches = new char[1 << bits];
-        this.shortMatches = new char[1 << bits];
+        this.shortMatches = 1 << bits;
+        Arrays.fill(positions, 0, 2 << bits, (char) 0);
     }
 
     /** Returns the length of the output, or -1 if it may not fit into the target. */
@@ -54,7 +66,7 @@ final class Lz4Encoder {
         int last = sourceBytes - LAST_WITHOUT_MATCH;
         while (at < last) {
             long word = word(source, at);
-            int from = exchange(longMatches, word, at);
+            int from = exchange(LONG_MATCHES, word, at);
             int near = exchange(shortMatches, word << Integer.SIZE, at);
             if (from == at || word(source, from) != word) {
                 if (near == at || (int) word(source, near) != (int) word) {
@@ -62,7 +74,7 @@ final class Lz4Encoder {
                     continue;
                 }
                 long next = word(source, at + 1);
-                from = exchange(longMatches, next, at + 1);
+                from = exchange(LONG_MATCHES, next, at + 1);
                 if (from != at + 1 && word(source, from) == next) {
                     at++;
                 } else {
@@ -99,8 +111,8 @@ final class Lz4Encoder {
      * result is only a candidate: it is within reach, but may be the position itself or have other
      * bytes.
      */
-    private int exchange(char[] positions, long bytes, int at) {
-        int slot = (int) ((bytes * HASH_MULTIPLIER) >>> hashShift);
+    private int exchange(int table, long bytes, int at) {
+        int slot = table + (int) ((bytes * HASH_MULTIPLIER) >>> hashShift);
         int distance = (at - positions[slot]) & DISTANCE_MAX;
         positions[slot] = (char) at;
         return at - distance;
@@ -108,7 +120,7 @@ final class Lz4Encoder {
 
     private void remember(int at) {
         long word = word(source, at);
-        exchange(longMatches, word, at);
+        exchange(LONG_MATCHES, word, at);
         exchange(shortMatches, word << Integer.SIZE, at);
     }
 
