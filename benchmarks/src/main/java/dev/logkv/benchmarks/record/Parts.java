@@ -79,8 +79,9 @@ final class Parts {
                             their log and do not sync it. After the fill, the store is
                             compacted and closed, and its files are measured. For `get` and
                             `scan`, RocksDB's block cache and LogKV's whole memory budget are
-                            256 MiB, more than any of the data sets; for `get-32m` they are 32
-                            MiB. RocksDB has its default 4 KiB blocks."""),
+                            256 MiB, more than any of the data sets. RocksDB has its default 4 KiB
+                            blocks. `fill` runs in a new JVM, and `fill-again` repeats it in
+                            that JVM with a new store."""),
                     new Part(
                             "values",
                             "Large values",

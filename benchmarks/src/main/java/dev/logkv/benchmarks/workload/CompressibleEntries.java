@@ -20,17 +20,14 @@ import java.util.zip.CRC32C;
 
 /**
  * Fills a store with trades, compacts and closes it, and measures its size. Then it opens the store
- * twice: with a cache that can hold all of the data, for gets and a scan, and with one that cannot,
- * for gets. Results are checked by their CRC-32C, which costs fewer cache misses than a comparison
- * with the original.
+ * with a cache that can hold all of the data, for gets and a scan. Last, it fills a new store
+ * again: the first fill is so short that it mostly measures the JIT compiler. Results are checked
+ * by their CRC-32C, which costs fewer cache misses than a comparison with the original.
  */
 final class CompressibleEntries extends Family {
 
     /** RocksDB's block cache, and LogKV's whole memory budget, of which this is the default. */
-    private static final long LARGE_CACHE_BYTES = 256L << 20;
-
-    /** The same at the default size of RocksDB's block cache. */
-    private static final long SMALL_CACHE_BYTES = 32L << 20;
+    private static final long CACHE_BYTES = 256L << 20;
 
     /** About the size of a trade's key and JSON. */
     private static final int TRADE_BYTES = 170;
@@ -48,7 +45,7 @@ final class CompressibleEntries extends Family {
     private CompressibleEntries(String name, TradeLayout layout) {
         super(
                 name,
-                Stream.of("-fill", "-compact", "-get", "-scan", "-get-32m")
+                Stream.of("-fill", "-compact", "-get", "-scan", "-fill-again")
                         .map(name::concat)
                         .toList(),
                 Capability.COMPACT);
@@ -74,29 +71,30 @@ final class CompressibleEntries extends Family {
                         .sorted(Comparator.comparing(Row::key, Arrays::compareUnsigned))
                         .mapToInt(row -> checksum(row.key(), row.value()))
                         .toArray();
-        try (Engine engine = open(session, rows, LARGE_CACHE_BYTES)) {
+        try (Engine engine = open(session, rows)) {
             scan(engine, checksums, Meter.unlimited());
             session.warmUp(name() + "-get", 1, (_, meter) -> get(engine, warmUp, meter));
             session.measure(name() + "-get", 1, (_, meter) -> get(engine, measured, meter));
             session.measureWarm(name() + "-scan", 1, (_, meter) -> scan(engine, checksums, meter));
         }
-        try (Engine engine = open(session, rows, SMALL_CACHE_BYTES)) {
-            session.warmUp(name() + "-get-32m", 1, (_, meter) -> get(engine, warmUp, meter));
-            session.measure(name() + "-get-32m", 1, (_, meter) -> get(engine, measured, meter));
+        Trees.delete(session.directory());
+        Files.createDirectories(session.directory());
+        try (Engine engine = open(session, rows)) {
+            session.fill(name() + "-fill-again", (_, meter) -> fill(engine, rows, meter));
+        }
+    }
+
+    private static void fill(Engine engine, List<Row> rows, Meter meter) {
+        for (Row row : rows) {
+            engine.put(row.key(), row.value());
+            meter.lap();
         }
     }
 
     private void build(Session session, List<Row> rows) throws IOException {
         double compactSeconds;
-        try (Engine engine = open(session, rows, LARGE_CACHE_BYTES)) {
-            session.fill(
-                    name() + "-fill",
-                    (_, meter) -> {
-                        for (Row row : rows) {
-                            engine.put(row.key(), row.value());
-                            meter.lap();
-                        }
-                    });
+        try (Engine engine = open(session, rows)) {
+            session.fill(name() + "-fill", (_, meter) -> fill(engine, rows, meter));
             long began = System.nanoTime();
             engine.compact();
             compactSeconds = Session.millisSince(began) / 1e3;
@@ -117,13 +115,13 @@ final class CompressibleEntries extends Family {
                         files / raw));
     }
 
-    private static Engine open(Session session, List<Row> rows, long memoryBytes) {
+    private static Engine open(Session session, List<Row> rows) {
         // The engine should not pay for the garbage of the preparation.
         System.gc();
         Row first = rows.getFirst();
         return session.open(
                 new Scale(
-                        rows.size(), first.key().length, first.value().length, memoryBytes, false));
+                        rows.size(), first.key().length, first.value().length, CACHE_BYTES, false));
     }
 
     /** Copies random keys in advance, so that fetching the next is not a cache miss. */
