@@ -68,9 +68,9 @@ final class Parts {
                     new Part(
                             "compressible",
                             "Compressible data",
-                            330,
+                            390,
                             List.of(),
-                            "compressible --engines logkv-lz4,rocksdb-lz4,logkv",
+                            "compressible",
                             SUITE_TRIAL,
                             """
                             Three rounds with 800,000 trades as JSON, the same keys without
@@ -80,8 +80,8 @@ final class Parts {
                             compacted and closed, and its files are measured. For `get` and
                             `scan`, RocksDB's block cache and LogKV's whole memory budget are
                             256 MiB, more than any of the data sets. RocksDB has its default 4 KiB
-                            blocks. `fill` runs in a new JVM, and `fill-again` repeats it in
-                            that JVM with a new store."""),
+                            blocks, and the 16 KiB that its wiki suggests. `fill` runs in a new
+                            JVM, and `fill-again` repeats it in that JVM with a new store."""),
                     new Part(
                             "values",
                             "Large values",
