@@ -28,7 +28,7 @@ record Part(
 
     /** Returns the arguments of the benchmark command, with values in an unquoted form. */
     List<String> arguments(boolean trial, String trades) {
-        int options = command.indexOf("--");
+        int options = command.contains("--") ? command.indexOf("--") : command.length();
         var arguments =
                 new ArrayList<>(
                         Stream.of(command.substring(0, options).split(" "))

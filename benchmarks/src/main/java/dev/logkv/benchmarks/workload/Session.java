@@ -164,7 +164,8 @@ public final class Session {
     double settle(Engine engine) {
         long began = System.nanoTime();
         engine.settle();
-        return Math.max(0, (System.nanoTime() - began) / 1e9 - engine.watchSeconds());
+        // In whole milliseconds, so that an engine without background work has 0.
+        return Math.max(0, Math.floor(millisSince(began)) / 1e3 - engine.watchSeconds());
     }
 
     /** Leaves the store idle, so that it can reclaim space that it keeps for a while. */
