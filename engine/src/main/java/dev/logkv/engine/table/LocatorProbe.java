@@ -23,6 +23,9 @@ final class LocatorProbe {
 
     private long end;
 
+    /** Whether the slots continue in the next line, which is entered only if it is needed. */
+    private boolean overflows;
+
     LocatorProbe(TableContents contents, long hash) {
         this.contents = contents;
         this.locator = contents.locator();
@@ -40,15 +43,16 @@ final class LocatorProbe {
      * @throws LogKVException.Corruption if the locator is corrupt
      */
     long next() {
-        while (at < end) {
+        while (at < end || overflows) {
+            if (at == end) {
+                enter(locator.next(line, home));
+            }
             long slot = layout.read(locator.file(), at);
             if (slot == 0) {
                 break;
             }
             at += layout.slotBytes();
-            if (at == end && slot < 0) {
-                enter(locator.next(line, home));
-            }
+            overflows = at == end && slot < 0;
             if (layout.tagOf(slot) == tag) {
                 return layout.placeOf(slot);
             }
@@ -61,6 +65,7 @@ final class LocatorProbe {
             contents.loadLine(next);
         }
         line = next;
+        overflows = false;
         at = locator.lineOffset(next);
         end = at + LocatorLayout.LINE_BYTES;
     }
