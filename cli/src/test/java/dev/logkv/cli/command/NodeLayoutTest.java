@@ -62,8 +62,7 @@ class NodeLayoutTest {
                         Cli.run("repair", replica, "--in-place"),
                         Cli.run("repair", copy, absent),
                         Cli.run("checkpoint", copy, absent),
-                        Cli.run("restore", backups, absent),
-                        Cli.run("serve", replica, "--port", 0))) {
+                        Cli.run("restore", backups, absent))) {
             assertThat(result.err()).contains(REFUSAL);
             assertThat(result.exitCode()).isEqualTo(ExitCodes.UNUSABLE);
         }

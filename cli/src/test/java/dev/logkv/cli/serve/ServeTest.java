@@ -10,6 +10,7 @@ import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
 import dev.logkv.cli.Ports;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
@@ -116,6 +117,17 @@ class ServeTest {
         start(temp, "--port", 0);
 
         assertThat(log.lines().toList()).last().asString().contains("'redis.keys' holds data");
+        assertThat(process.waitFor()).isEqualTo(ExitCodes.UNUSABLE);
+    }
+
+    @Test
+    void serve_storeOfAClusterNode_isRefused() throws Exception {
+        Path replica = NodeLayout.store(temp, 0);
+        LogKV.open(replica).close();
+        Files.createFile(temp.resolve("999999999999.manifest"));
+        start(replica, "--port", 0);
+
+        assertThat(log.readLine()).contains("only the cluster may change it");
         assertThat(process.waitFor()).isEqualTo(ExitCodes.UNUSABLE);
     }
 
