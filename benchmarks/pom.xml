@@ -68,6 +68,18 @@
                             <excludeGroupIds>dev.logkv</excludeGroupIds>
                         </configuration>
                     </execution>
+                    <execution>
+                        <!-- For run.sh compare, which compiles the engine of another commit. -->
+                        <id>copy-annotations</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${project.build.directory}/annotations</outputDirectory>
+                            <includeGroupIds>org.jspecify</includeGroupIds>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
         </plugins>

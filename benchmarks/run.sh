@@ -16,6 +16,25 @@ build() {
     fi
 }
 
+# Compiles a commit's engine into a directory, unless an earlier run has.
+build_commit() {
+    local commit=$1 classes=$2 work
+    [ -d "$classes" ] && return
+    mkdir -p "$(dirname "$classes")"
+    work=$(mktemp -d "$classes.XXXXXX")
+    # The engine's only dependency is the annotations, which the build has copied.
+    if ! { git archive "$commit" engine/src/main/java | tar -x -C "$work" &&
+        find "$work" -name '*.java' ! -name module-info.java >"$work/sources" &&
+        "$JAVA_HOME/bin/javac" -g -proc:none -nowarn -encoding UTF-8 -cp "benchmarks/target/annotations/*" \
+            -d "$work/classes" "@$work/sources"; }; then
+        rm -rf "$work"
+        echo "benchmarks: cannot build the engine of $commit" >&2
+        exit 1
+    fi
+    mv -T "$work/classes" "$classes"
+    rm -rf "$work"
+}
+
 if [ "${1:-}" = micro ]; then
     shift
     build benchmarks/micro
@@ -25,7 +44,32 @@ if [ "${1:-}" = micro ]; then
         org.openjdk.jmh.Main -foe true "$@"
 fi
 
-if [ "${1:-}" = server ] || [ "${1:-}" = cluster ]; then
+if [ "${1:-}" = compare ]; then
+    shift
+    engines=logkv
+    commits=()
+    while [ $# -gt 0 ] && [[ $1 != -* ]]; do
+        if commit=$(git rev-parse --quiet --verify --short=8 "$1^{commit}"); then
+            commits+=("$commit")
+            engines+=",logkv@benchmarks/target/builds/$commit"
+        elif [ -d "$1" ]; then
+            engines+=",logkv@$1"
+        else
+            echo "benchmarks: $1 is neither a commit nor a directory of classes" >&2
+            exit 2
+        fi
+        shift
+    done
+    if [ "$engines" = logkv ] && [ "${1:-}" != --help ]; then
+        echo "usage: benchmarks/run.sh compare COMMIT... [OPTIONS]" >&2
+        exit 2
+    fi
+    build benchmarks
+    for commit in "${commits[@]}"; do
+        build_commit "$commit" "benchmarks/target/builds/$commit"
+    done
+    set -- compare --engines "$engines" "$@"
+elif [ "${1:-}" = server ] || [ "${1:-}" = cluster ]; then
     # Their peers are external programs.
     build benchmarks
 else

@@ -38,6 +38,15 @@ record Preset(String name, String description, Map<String, String> defaults) {
                     "--engines logkv,rocksdb --rounds 3 --seconds 90 --workloads "
                             + "fillrandom,readrandom,readseq,syncput-1,syncput-8");
 
+    /** {@code run.sh} builds the commits, and names them with {@code --engines}. */
+    static final Preset COMPARE =
+            of(
+                    "compare",
+                    "This checkout beside other builds: compare COMMIT... [OPTIONS]. Takes minutes.",
+                    "--engines logkv --rounds 3 --operations 2000000 --warm-up 1 --sustained 15"
+                            + " --rest 0 --compacted true --costs true --workloads "
+                            + "fillrandom,readrandom,readseq,seek+50,overwrite,ycsb-a,ycsb-b,sustained");
+
     static final List<Preset> SUBCOMMANDS =
             List.of(
                     QUICK,
@@ -46,6 +55,7 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "The whole suite: 4 million entries, three rounds. Takes hours.",
                             "--rounds 3"),
                     HEADLINE,
+                    COMPARE,
                     of(
                             "compressible",
                             "Size and speed on trades as JSON, with and without LZ4, three rounds.",

@@ -33,7 +33,8 @@ final class SuiteCommand implements Callable<Integer> {
     @Option(
             names = "--engines",
             paramLabel = "A,B",
-            description = "Engines to run; ratios are those of the first.")
+            description =
+                    "Engines to run; ratios are those of the first. logkv@DIR is the build with its classes in DIR.")
     private String engines = "all";
 
     @Option(
@@ -77,6 +78,20 @@ final class SuiteCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description = "Idle time before disk space is measured.")
     private double rest = 12;
+
+    @Option(
+            names = "--compacted",
+            arity = "1",
+            paramLabel = "BOOLEAN",
+            description = "Whether points and ycsb compact their store after the fill.")
+    private boolean compacted;
+
+    @Option(
+            names = "--costs",
+            arity = "1",
+            paramLabel = "BOOLEAN",
+            description = "Whether to report CPU time, stalls, flushes and compactions.")
+    private boolean costs;
 
     @Option(
             names = "--steps",
@@ -198,7 +213,9 @@ final class SuiteCommand implements Callable<Integer> {
                         positive("--stores", stores),
                         positive("--read-kib", readKiB),
                         memoryMultiple,
-                        tradesFile()),
+                        tradesFile(),
+                        compacted,
+                        costs),
                 Stream.of(workloads.split(","))
                         .flatMap(name -> Families.expand(name).stream())
                         .toList());

@@ -6,8 +6,10 @@ import dev.logkv.benchmarks.record.RecordPlans;
 import dev.logkv.benchmarks.shape.Shapes;
 import dev.logkv.benchmarks.workload.Plan;
 import dev.logkv.benchmarks.workload.ShapePlan;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,28 @@ class BenchmarksTest {
         assertThat(output.toString()).contains("| operations per second | LogKV |", "| fillseq | ");
         assertThat(report.resolve("report.md")).content().contains("Entries: 100.");
         assertThat(report.resolve("results.json")).content().contains("\"operations\":100,");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void compare_anotherBuild_runsOnThatBuildsClasses(@TempDir Path directory) throws IOException {
+        Path build = directory.resolve("broken");
+        Files.createDirectories(build.resolve("dev/logkv"));
+        Files.writeString(build.resolve("dev/logkv/LogKV.class"), "not a class");
+
+        int exit =
+                execute(
+                        "compare",
+                        "--engines=logkv,logkv@" + build,
+                        "--workloads=fillseq",
+                        "--entries=100",
+                        "--rounds=1",
+                        "--directory=" + directory,
+                        "--output=" + directory.resolve("report"));
+
+        assertThat(exit).as("%s", output).isOne();
+        assertThat(output.toString())
+                .contains("| fillseq: CPU us / operation | ", "FAILED: logkv@", "ClassFormatError");
     }
 
     @Test
@@ -103,6 +127,7 @@ class BenchmarksTest {
     @CsvSource({
         "--help, 0, benchmarks/slow-device.sh",
         "--engines none, 2, unknown engine none",
+        "compare --engines logkv@none, 2, does not hold the engine's classes",
         "--workloads none, 2, unknown workload none",
         "quick --entries 0, 2, --entries is 0",
         "--steps 5, 2, --steps is 5",

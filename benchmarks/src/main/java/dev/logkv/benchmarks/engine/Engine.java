@@ -3,6 +3,7 @@ package dev.logkv.benchmarks.engine;
 import dev.logkv.LogKV;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,11 @@ public interface Engine extends AutoCloseable {
     /** Adds a backup to an existing backup directory. Needs {@link Capability#BACKUP}. */
     default void backUp(Path backups) {
         throw new UnsupportedOperationException("no backups");
+    }
+
+    /** Returns totals of its writes, stalls and background work by name; none once it is closed. */
+    default Map<String, Double> counters() {
+        return Map.of();
     }
 
     /** Waits until background flushes and compactions have finished, if the engine reports them. */

@@ -46,6 +46,11 @@ public abstract class EngineKind {
     /** Returns the file name prefixes of its jars: its own first, then its dependencies. */
     public abstract List<String> jars();
 
+    /** Returns the class path of its measured JVMs. */
+    public String classPath() {
+        return System.getProperty("java.class.path");
+    }
+
     /** Returns its worst expected space amplification, for the disk space check. */
     public abstract int spaceFactor();
 

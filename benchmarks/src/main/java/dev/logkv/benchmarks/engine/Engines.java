@@ -23,8 +23,13 @@ public final class Engines {
         return List.copyOf(kinds);
     }
 
-    /** Returns the engine with the given name. */
+    /**
+     * Returns the engine with the given name; {@code logkv@DIRECTORY} is another build of LogKV.
+     */
     public static EngineKind named(String name) {
+        if (name.startsWith(LogKVBuild.PREFIX)) {
+            return LogKVBuild.named(name);
+        }
         for (EngineKind kind : all()) {
             if (kind.name().equals(name)) {
                 return kind;

@@ -2,6 +2,8 @@ package dev.logkv.benchmarks.engine;
 
 import dev.logkv.Backup;
 import dev.logkv.Cursor;
+import dev.logkv.Latencies;
+import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ final class LogKVEngine implements Engine {
     private final LogKV db;
     private final Path directory;
     private final long looksAtRest;
+    private volatile boolean closed;
 
     LogKVEngine(LogKV db, Path directory, Duration watch) {
         this.db = db;
@@ -130,6 +134,30 @@ final class LogKVEngine implements Engine {
     }
 
     @Override
+    public Map<String, Double> counters() {
+        if (closed) {
+            return Map.of();
+        }
+        Stats.TreeStats tree = db.stats().tree();
+        Latencies latencies = db.latencies();
+        return Map.of(
+                "log MB",
+                tree.appendedBytes() / 1e6,
+                "flushes",
+                (double) tree.flushes(),
+                "compaction MB",
+                tree.mergeWrittenBytes() / 1e6,
+                "stalled for backlog s",
+                seconds(latencies, Cause.BACKLOG) + seconds(latencies, Cause.MEMORY),
+                "stalled for segment s",
+                seconds(latencies, Cause.SEGMENT));
+    }
+
+    private static double seconds(Latencies latencies, Cause cause) {
+        return latencies.stalls(cause).totalNanos() / 1e9;
+    }
+
+    @Override
     public double watchSeconds() {
         return looksAtRest * LOOK_NANOS / 1e9;
     }
@@ -149,6 +177,7 @@ final class LogKVEngine implements Engine {
 
     @Override
     public void close() {
+        closed = true;
         db.close();
     }
 

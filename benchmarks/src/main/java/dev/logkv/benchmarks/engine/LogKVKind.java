@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The benchmark engine for LogKV, with default options except for its {@link #settings}. */
-final class LogKVKind extends EngineKind {
+sealed class LogKVKind extends EngineKind permits LogKVBuild {
 
     private final Duration watch;
     private final Compression compression;

@@ -176,6 +176,7 @@ public final class ChildProcess {
         flags.addAll(kind.jvmFlags());
         command.addAll(
                 Jvm.command(
+                        kind.classPath(),
                         flags,
                         Child.class,
                         kind.name(),

@@ -48,6 +48,7 @@ final class PointsAndScans extends Family {
                 session.settle(subject.engine());
             }
             session.reportCost("cost after fill", subject.engine(), live, live, Map.of());
+            session.compactIfPlanned(subject.engine());
             long reads = plan.operations();
             session.measureWarm("readrandom", 1, (_, m) -> subject.read(reads, seed, m));
             session.measureWarm("readrandom-2", 2, (t, m) -> subject.read(reads, seed + t, m));

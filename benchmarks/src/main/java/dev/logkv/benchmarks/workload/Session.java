@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a family in a measured JVM: one engine and one directory. Times the workloads'
@@ -33,6 +34,9 @@ public final class Session {
     private final Path directory;
     private final Plan plan;
     private final Consumer<Measured> results;
+
+    /** The store that was opened last, whose counters are part of a workload's costs. */
+    private @Nullable Engine opened;
 
     /** The work of one thread. It must stop when its meter reports the time limit. */
     interface Loop {
@@ -68,7 +72,9 @@ public final class Session {
     }
 
     Engine open(Scale scale) {
-        return kind.open(directory, scale);
+        Engine engine = kind.open(directory, scale);
+        opened = engine;
+        return engine;
     }
 
     /** Opens the store for the plan's entries, keeping the engine's background sync. */
@@ -121,6 +127,15 @@ public final class Session {
 
     /** Runs a loop on each thread until it ends or reaches the time limit. */
     Measured timed(String workload, int threads, double limitSeconds, Loop loop) {
+        if (!plan.standalone().costs()) {
+            return run(workload, threads, limitSeconds, loop);
+        }
+        Costs before = Costs.now(opened);
+        Measured measured = run(workload, threads, limitSeconds, loop);
+        return measured.with(Costs.now(opened).since(before, measured.operations()), List.of());
+    }
+
+    private static Measured run(String workload, int threads, double limitSeconds, Loop loop) {
         long limit = (long) (limitSeconds * 1e9);
         if (threads == 1) {
             Meter meter = new Meter(limit, SLICE_NANOS);
@@ -166,6 +181,13 @@ public final class Session {
         engine.settle();
         // In whole milliseconds, so that an engine without background work has 0.
         return Math.max(0, Math.floor(millisSince(began)) / 1e3 - engine.watchSeconds());
+    }
+
+    /** Compacts the whole store, if the plan asks for that and the engine can. */
+    void compactIfPlanned(Engine engine) {
+        if (plan.standalone().compacted() && can(Capability.COMPACT)) {
+            engine.compact();
+        }
     }
 
     /** Leaves the store idle, so that it can reclaim space that it keeps for a while. */

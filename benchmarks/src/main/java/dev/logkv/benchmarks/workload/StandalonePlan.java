@@ -10,6 +10,8 @@ package dev.logkv.benchmarks.workload;
  * @param readKiB the read bandwidth of the throttled disk, in KiB per second
  * @param memoryMultiple the size of the store that is larger than memory, in memory limits
  * @param trades the CSV file of the compressible data; empty for generated trades
+ * @param compacted whether {@code points} and {@code ycsb} compact their store after the fill
+ * @param costs whether timed workloads also report their {@link Costs}
  */
 public record StandalonePlan(
         int spans,
@@ -18,4 +20,6 @@ public record StandalonePlan(
         int stores,
         int readKiB,
         double memoryMultiple,
-        String trades) {}
+        String trades,
+        boolean compacted,
+        boolean costs) {}

@@ -59,6 +59,7 @@ final class Ycsb extends Family {
         try (Subject subject = Subject.open(session, true, Plan.VALUE_BYTES, capacity)) {
             session.fill("ycsb-load", subject, plan.entries());
             session.settle(subject.engine());
+            session.compactIfPlanned(subject.engine());
             for (Workload workload : WORKLOADS) {
                 if (workload.main != Verb.SCAN || session.can(Capability.ORDER)) {
                     run(session, subject, workload);

@@ -52,6 +52,18 @@ class FamiliesTest {
     }
 
     @Test
+    void costs_afterACompactedFill_countOnlyTheWorkloadsOwnWork() throws IOException {
+        List<Measured> measured =
+                run(LOGKV, Families.named("points"), plan(60, List.of("readrandom", "overwrite")));
+
+        assertThat(measured.getFirst().figures()).containsOnlyKeys(Costs.CPU);
+        assertThat(measured.getLast().figures())
+                .containsKey(Costs.CPU)
+                .containsEntry("flushes", 0.0)
+                .containsEntry("compaction MB", 0.0);
+    }
+
+    @Test
     void systemCalls_trace_countsOnlyBetweenTheMarks() {
         List<String> trace =
                 List.of(
@@ -98,7 +110,7 @@ class FamiliesTest {
                 64 << 20,
                 64 << 10,
                 new ShapePlan(20, 150, 60),
-                new StandalonePlan(1, 0.01, 1_000, 2, 1, 4, ""),
+                new StandalonePlan(1, 0.01, 1_000, 2, 1, 4, "", true, true),
                 workloads);
     }
 
