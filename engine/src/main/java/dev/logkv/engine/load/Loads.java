@@ -134,12 +134,9 @@ public final class Loads {
     }
 
     private LoadTables begin() throws IOException {
+        long sequence = state.visibleSequence() + AHEAD;
         return new LoadTables(
-                installer.tools(), allocator, clock.millis(), sequenceAhead(), this::guarded);
-    }
-
-    private long sequenceAhead() {
-        return state.visibleSequence() + AHEAD;
+                installer.tools(), allocator, clock.millis(), sequence, this::guarded);
     }
 
     private long finish(OpenLoad load, MergeProgress progress, Runnable before) {
@@ -168,13 +165,19 @@ public final class Loads {
         return entries;
     }
 
+    /**
+     * Installs a load, and renumbers it whenever its sequence number has been reached. No other
+     * load is installed meanwhile, so only writes can overtake it a second time. Its lead doubles
+     * each time, so that no write rate can do so forever.
+     */
     private void installNext(LoadTables tables, Runnable before) throws IOException {
-        while (state.visibleSequence() >= tables.sequence()) {
-            // Another load finished first, or concurrent writes reached this load's sequence
-            // number.
-            tables.renumber(sequenceAhead());
+        for (long lead = AHEAD; !tryInstall(tables, before); lead *= 2) {
+            tables.renumber(state.visibleSequence() + lead);
         }
-        installer.install(
+    }
+
+    private boolean tryInstall(LoadTables tables, Runnable before) throws IOException {
+        return installer.install(
                 new LoadInstaller.Loaded(tables.tables(), tables.segments(), tables.sequence()),
                 () -> {
                     before.run();

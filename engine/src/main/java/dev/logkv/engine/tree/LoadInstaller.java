@@ -63,21 +63,34 @@ public final class LoadInstaller {
     }
 
     /**
-     * Installs a load. It is durable and visible when this returns.
+     * Installs a load, which is then durable and visible.
      *
      * @param before called just before the installation, while writers are blocked; throws to abort
      *     it
+     * @return false, with nothing installed and {@code before} not called, if writes or another
+     *     load have reached the load's sequence number
      */
-    public void install(Loaded load, Runnable before) throws IOException {
+    public boolean install(Loaded load, Runnable before) throws IOException {
+        if (isOvertaken(load)) {
+            return false;
+        }
         flush.flush();
         context.throttle().beginLoadStall();
         try {
-            do {
+            while (!isOvertaken(load)) {
                 flush.flush();
-            } while (!active.install(load.sequence(), next -> install(load, next, before)));
+                if (active.install(load.sequence(), next -> install(load, next, before))) {
+                    return true;
+                }
+            }
+            return false;
         } finally {
             context.throttle().endLoadStall();
         }
+    }
+
+    private boolean isOvertaken(Loaded load) {
+        return context.state().visibleSequence() >= load.sequence();
     }
 
     private void install(Loaded load, LogAnchor next, Runnable before) throws IOException {

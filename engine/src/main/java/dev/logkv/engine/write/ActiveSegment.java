@@ -417,18 +417,16 @@ public final class ActiveSegment {
      * later flush would place them in a newer sorted run.
      *
      * @param sequence the sequence number of all loaded entries
-     * @return false if the log must be flushed first
+     * @return false if the log must be flushed first, or has reached that sequence number
      */
     public boolean install(long sequence, Installation load) throws IOException {
         lock.lock();
         try {
             checkWritable();
-            if (memtable.entries() > 0 || state.view().hasSealed()) {
+            if (memtable.entries() > 0
+                    || state.view().hasSealed()
+                    || log.nextSequence() > sequence) {
                 return false;
-            }
-            if (log.nextSequence() > sequence) {
-                throw new IllegalStateException(
-                        "concurrent writes passed the sequence number of the bulk load: try again");
             }
             appender.force(); // log readers must get past the end of this segment
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
