@@ -336,7 +336,12 @@ public final class Memtable implements AutoCloseable {
      * the version index and the range deletions.
      */
     public long memoryBytes() {
-        return memory.bytes() + orders.bytes() + versions.bytes() + rangeDeletions.bytes();
+        return memory.bytes() + heapBytes();
+    }
+
+    /** Returns the part of {@link #memoryBytes} that is not allocated in advance. */
+    public long heapBytes() {
+        return orders.bytes() + versions.bytes() + rangeDeletions.bytes();
     }
 
     public long firstSequence() {

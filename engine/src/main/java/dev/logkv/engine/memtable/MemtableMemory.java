@@ -68,10 +68,15 @@ public final class MemtableMemory implements AutoCloseable {
         }
     }
 
-    /** Returns how many entries fit in the given amount of memory. */
-    public static long entriesIn(long bytes) {
-        double entryBytes = MemtableLayout.ENTRY_BYTES + MemtableLayout.SLOT_BYTES * 4.0 / 3;
-        double entries = (bytes - 2.0 * MemtableLayout.SLOT_BYTES) / entryBytes;
+    /**
+     * Returns how many entries fit in the given amount of memory.
+     *
+     * @param heapBytesPerEntry what an entry takes besides, see {@link Memtable#heapBytes}
+     */
+    public static long entriesIn(long bytes, double heapBytesPerEntry) {
+        double arrayBytes = MemtableLayout.ENTRY_BYTES + MemtableLayout.SLOT_BYTES * 4.0 / 3;
+        double entries =
+                (bytes - 2.0 * MemtableLayout.SLOT_BYTES) / (arrayBytes + heapBytesPerEntry);
         return Math.clamp((long) entries, 0, ENTRIES_MAX);
     }
 

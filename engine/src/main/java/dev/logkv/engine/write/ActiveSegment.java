@@ -189,7 +189,7 @@ public final class ActiveSegment {
         }
         if (used >= prepareAt) {
             prepareAt = Long.MAX_VALUE;
-            supply.expectEntries(memtable.entries(), used);
+            supply.expectEntries(memtable, used);
             supply.prepareAhead(syncedWrites > syncedWritesBefore);
             syncedWritesBefore = syncedWrites;
             merges.send();
@@ -453,7 +453,7 @@ public final class ActiveSegment {
      */
     void roll(Purpose purpose, long now) {
         long began = System.nanoTime();
-        supply.expectEntries(memtable.entries(), log.active().usedBytes());
+        supply.expectEntries(memtable, log.active().usedBytes());
         SegmentSupply.Ready next =
                 supply.take(
                         purpose == Purpose.FLUSH || purpose == Purpose.REST

@@ -25,10 +25,12 @@ final class SegmentMaker {
      * @param bytes the length of the active segment, or of an earlier one if the active one is
      *     atypical
      * @param bytesPerEntry the average number of log bytes per entry
+     * @param heapBytesPerEntry the average heap memory per entry, which range deletions and scans
+     *     add to a memtable
      * @param filled whether to write the new segment's zeros to disk, because writes are being
      *     synced
      */
-    record Usual(long bytes, double bytesPerEntry, boolean filled) {}
+    record Usual(long bytes, double bytesPerEntry, double heapBytesPerEntry, boolean filled) {}
 
     @FunctionalInterface
     private interface Maker {
@@ -45,9 +47,7 @@ final class SegmentMaker {
     private final SegmentFactory factory;
     private final MemoryAllocator allocator;
     private final SegmentSupply.Space space;
-
-    /** The largest memtable capacity, in entries. A larger memtable would count as full. */
-    private final long entriesMax;
+    private final long indexBytesMax;
 
     SegmentMaker(
             SegmentFactory factory,
@@ -57,7 +57,7 @@ final class SegmentMaker {
         this.factory = factory;
         this.allocator = allocator;
         this.space = space;
-        this.entriesMax = MemtableMemory.entriesIn(indexBytesMax);
+        this.indexBytesMax = indexBytesMax;
     }
 
     /**
@@ -101,7 +101,7 @@ final class SegmentMaker {
 
     /** Returns a segment length at which the segment fills up before its memtable does. */
     private long fullSegmentBytes(Usual usual) throws IOException {
-        long indexed = (long) (entriesMax / EXPECTED_MORE * usual.bytesPerEntry());
+        long indexed = (long) (entriesMax(usual) / EXPECTED_MORE * usual.bytesPerEntry());
         // Lengths are powers of two, as elsewhere, so that files can be recycled.
         long longest = Math.max(Long.highestOneBit(indexed), space.leastSegmentBytes());
         return Math.min(space.fullSegmentBytes(usual.bytes()), longest);
@@ -170,7 +170,16 @@ final class SegmentMaker {
             return 0; // one large record has few entries, or memory is short
         }
         // Add some slack, so that a small change in the workload does not make the memtable grow.
-        return Math.min((long) (capacity / usual.bytesPerEntry() * EXPECTED_MORE), entriesMax);
+        long entries = (long) (capacity / usual.bytesPerEntry() * EXPECTED_MORE);
+        return Math.min(entries, entriesMax(usual));
+    }
+
+    /**
+     * Returns the largest memtable capacity, in entries. Larger arrays would leave no room for the
+     * entries' heap memory, and the memtable would count as full while it is nearly empty.
+     */
+    private long entriesMax(Usual usual) {
+        return MemtableMemory.entriesIn(indexBytesMax, usual.heapBytesPerEntry());
     }
 
     private Ready make(long entries, Maker maker) throws IOException {

@@ -11,6 +11,7 @@ import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Stall;
 import dev.logkv.engine.memtable.MemoryAllocator;
+import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
@@ -128,6 +129,9 @@ public final class SegmentSupply implements Task {
     /** The average number of log bytes per entry. */
     private double bytesPerEntry = BYTES_PER_ENTRY;
 
+    /** The average of {@link Memtable#heapBytes} per entry. */
+    private double heapBytesPerEntry;
+
     private @Nullable Throwable abandoned;
 
     /**
@@ -177,10 +181,12 @@ public final class SegmentSupply implements Task {
         signal.send();
     }
 
-    /** Updates the average entry size, from which the next memtable is sized. */
-    synchronized void expectEntries(long entries, long bytes) {
+    /** Updates the average entry sizes, from which the next segment and memtable are sized. */
+    synchronized void expectEntries(Memtable memtable, long logBytes) {
+        long entries = memtable.entries();
         if (entries > 0) {
-            bytesPerEntry = (double) bytes / entries;
+            bytesPerEntry = (double) logBytes / entries;
+            heapBytesPerEntry = (double) memtable.heapBytes() / entries;
         }
     }
 
@@ -445,7 +451,7 @@ public final class SegmentSupply implements Task {
 
     /** Returns the current sizing inputs. The caller holds this object's monitor. */
     private SegmentMaker.Usual usual() {
-        return new SegmentMaker.Usual(activeBytes, bytesPerEntry, filled);
+        return new SegmentMaker.Usual(activeBytes, bytesPerEntry, heapBytesPerEntry, filled);
     }
 
     /** Returns the size in bytes of the prepared segment plus the spare file kept for recycling. */
