@@ -2,7 +2,6 @@ package dev.logkv;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -22,6 +21,8 @@ import java.util.function.Consumer;
  * @param eventListener see {@link Builder#eventListener}
  * @param resources see {@link Builder#resources}
  * @param expiryClock see {@link Builder#expiryClock}
+ * @param verifyReads see {@link Builder#verifyReads}
+ * @param scrubBytesPerSecond see {@link Builder#scrubBytesPerSecond}
  */
 public record Options(
         Durability durability,
@@ -35,7 +36,9 @@ public record Options(
         Duration stallTimeout,
         Consumer<? super Event> eventListener,
         Resources resources,
-        InstantSource expiryClock) {
+        InstantSource expiryClock,
+        boolean verifyReads,
+        long scrubBytesPerSecond) {
 
     /** The largest {@code syncInterval}. */
     public static final Duration SYNC_INTERVAL_MAX = Duration.ofDays(1);
@@ -67,6 +70,9 @@ public record Options(
     /** Marks {@code freeSpaceFloor} as unset, which selects the default. */
     private static final long FLOOR_UNSET = Long.MIN_VALUE;
 
+    /** The default {@code scrubBytesPerSecond}. */
+    private static final long SCRUB_BYTES_PER_SECOND = 1 << 20;
+
     private static final Options DEFAULTS = builder().build();
 
     /**
@@ -81,66 +87,47 @@ public record Options(
         Objects.requireNonNull(eventListener, "eventListener");
         Objects.requireNonNull(resources, "resources");
         Objects.requireNonNull(expiryClock, "expiryClock");
-        if (syncInterval.isNegative() || syncInterval.compareTo(SYNC_INTERVAL_MAX) > 0) {
-            throw new IllegalArgumentException(
-                    "syncInterval is %s; must be between 0 (no background sync) and %s"
-                            .formatted(syncInterval, SYNC_INTERVAL_MAX));
+        OptionRanges.checkSyncInterval(syncInterval);
+        OptionRanges.checkSegmentBytes(segmentBytes);
+        OptionRanges.checkMemoryBudget(memoryBudget);
+        OptionRanges.checkTableBytes(tableBytes);
+        OptionRanges.checkValueSeparationBytes(valueSeparationBytes);
+        OptionRanges.checkStallTimeout(stallTimeout);
+        if (freeSpaceFloor != FLOOR_UNSET) {
+            OptionRanges.checkFreeSpaceFloor(freeSpaceFloor);
         }
-        if (segmentBytes < SEGMENT_BYTES_MIN
-                || segmentBytes > SEGMENT_BYTES_MAX
-                || segmentBytes % SEGMENT_BYTES_MIN != 0) {
-            throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            "segmentBytes is %,d; must be a positive multiple of %,d, at most %,d",
-                            segmentBytes,
-                            SEGMENT_BYTES_MIN,
-                            SEGMENT_BYTES_MAX));
-        }
-        checkMemoryBudget(memoryBudget);
-        if (tableBytes < TABLE_BYTES_MIN || tableBytes > TABLE_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            "tableBytes is %,d; must be between %,d and %,d",
-                            tableBytes,
-                            TABLE_BYTES_MIN,
-                            TABLE_BYTES_MAX));
-        }
-        if (valueSeparationBytes != 0
-                && (valueSeparationBytes < VALUE_SEPARATION_BYTES_MIN
-                        || valueSeparationBytes > LogKV.VALUE_BYTES_MAX)) {
-            throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            "valueSeparationBytes is %,d; must be 0 (off) or between %,d and %,d",
-                            valueSeparationBytes,
-                            VALUE_SEPARATION_BYTES_MIN,
-                            LogKV.VALUE_BYTES_MAX));
-        }
-        if (stallTimeout.isNegative() || stallTimeout.compareTo(STALL_TIMEOUT_MAX) > 0) {
-            throw new IllegalArgumentException(
-                    "stallTimeout is %s; must be between 0 (fail immediately) and %s"
-                            .formatted(stallTimeout, STALL_TIMEOUT_MAX));
-        }
-        if (freeSpaceFloor < 0 && freeSpaceFloor != FLOOR_UNSET) {
-            throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            "freeSpaceFloor is %,d bytes; must be at least 0",
-                            freeSpaceFloor));
-        }
+        OptionRanges.checkScrubBytesPerSecond(scrubBytesPerSecond);
     }
 
-    static void checkMemoryBudget(long bytes) {
-        if (bytes < Resources.MEMORY_BUDGET_MIN) {
-            throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            "memoryBudget is %,d bytes; must be at least %,d",
-                            bytes,
-                            Resources.MEMORY_BUDGET_MIN));
-        }
+    /** Creates options with the default verification of reads and the default scrub. */
+    public Options(
+            Durability durability,
+            Duration syncInterval,
+            long segmentBytes,
+            long memoryBudget,
+            long tableBytes,
+            int valueSeparationBytes,
+            Compression compression,
+            long freeSpaceFloor,
+            Duration stallTimeout,
+            Consumer<? super Event> eventListener,
+            Resources resources,
+            InstantSource expiryClock) {
+        this(
+                durability,
+                syncInterval,
+                segmentBytes,
+                memoryBudget,
+                tableBytes,
+                valueSeparationBytes,
+                compression,
+                freeSpaceFloor,
+                stallTimeout,
+                eventListener,
+                resources,
+                expiryClock,
+                false,
+                SCRUB_BYTES_PER_SECOND);
     }
 
     /** Creates options with which entries expire by the system clock. */
@@ -227,31 +214,25 @@ public record Options(
     @Override
     public String toString() {
         String floor = freeSpaceFloor == FLOOR_UNSET ? "default" : Long.toString(freeSpaceFloor);
-        return "Options[durability="
-                + durability
-                + ", syncInterval="
-                + syncInterval
-                + ", segmentBytes="
-                + segmentBytes
-                + ", memoryBudget="
-                + memoryBudget
-                + ", tableBytes="
-                + tableBytes
-                + ", valueSeparationBytes="
-                + valueSeparationBytes
-                + ", compression="
-                + compression
-                + ", freeSpaceFloor="
-                + floor
-                + ", stallTimeout="
-                + stallTimeout
-                + ", eventListener="
-                + eventListener
-                + ", resources="
-                + resources
-                + ", expiryClock="
-                + expiryClock
-                + "]";
+        return ("Options[durability=%s, syncInterval=%s, segmentBytes=%s, memoryBudget=%s,"
+                        + " tableBytes=%s, valueSeparationBytes=%s, compression=%s,"
+                        + " freeSpaceFloor=%s, stallTimeout=%s, eventListener=%s, resources=%s,"
+                        + " expiryClock=%s, verifyReads=%s, scrubBytesPerSecond=%s]")
+                .formatted(
+                        durability,
+                        syncInterval,
+                        segmentBytes,
+                        memoryBudget,
+                        tableBytes,
+                        valueSeparationBytes,
+                        compression,
+                        floor,
+                        stallTimeout,
+                        eventListener,
+                        resources,
+                        expiryClock,
+                        verifyReads,
+                        scrubBytesPerSecond);
     }
 
     /** Returns a builder that starts from the defaults. */
@@ -274,6 +255,8 @@ public record Options(
         private Consumer<? super Event> eventListener = event -> {};
         private Resources resources = Resources.shared();
         private InstantSource expiryClock = InstantSource.system();
+        private boolean verifyReads;
+        private long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND;
 
         private Builder() {}
 
@@ -456,6 +439,29 @@ public record Options(
         }
 
         /**
+         * Sets whether every read verifies the checksums of the stored bytes that it uses. A read
+         * then returns the right result or throws {@link LogKVException.Corruption}, whenever the
+         * bytes changed. The default is false: reads verify each part of a file once per open, and
+         * trust what this process has written.
+         *
+         * <p>Read-modify-write operations and transactions verify under either setting.
+         */
+        public Builder verifyReads(boolean verifyReads) {
+            this.verifyReads = verifyReads;
+            return this;
+        }
+
+        /**
+         * Sets the rate limit of the background scrub, which verifies all tables and large values
+         * and lists the corrupt files in {@link Stats#corruptFiles}. The default is 1 MiB per
+         * second, and zero disables the scrub.
+         */
+        public Builder scrubBytesPerSecond(long scrubBytesPerSecond) {
+            this.scrubBytesPerSecond = scrubBytesPerSecond;
+            return this;
+        }
+
+        /**
          * Validates and returns the options.
          *
          * @throws IllegalArgumentException if a value is out of range
@@ -473,7 +479,9 @@ public record Options(
                     stallTimeout,
                     eventListener,
                     resources,
-                    expiryClock);
+                    expiryClock,
+                    verifyReads,
+                    scrubBytesPerSecond);
         }
     }
 }

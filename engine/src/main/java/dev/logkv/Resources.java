@@ -33,7 +33,7 @@ public interface Resources {
      * @throws IllegalArgumentException if the budget is below the minimum
      */
     static Resources own(long memoryBudget) {
-        Options.checkMemoryBudget(memoryBudget);
+        OptionRanges.checkMemoryBudget(memoryBudget);
         return StoreResources.own(memoryBudget);
     }
 

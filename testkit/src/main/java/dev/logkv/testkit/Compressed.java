@@ -24,7 +24,9 @@ public final class Compressed {
                 options.stallTimeout(),
                 options.eventListener(),
                 options.resources(),
-                options.expiryClock());
+                options.expiryClock(),
+                options.verifyReads(),
+                options.scrubBytesPerSecond());
     }
 
     /** Returns random bytes; for half of the seeds they repeat, so that they compress. */

@@ -28,6 +28,7 @@ class LoneWriterTest {
     @Test
     void put_durable_needsNoOtherThread() {
         put(0, Durability.SYNC);
+        store.scheduler().runUntilIdle(); // the first run of each task
         long syncs = db.stats().syncs();
         long runs = runs();
         for (int i = 1; i <= 50; i++) {

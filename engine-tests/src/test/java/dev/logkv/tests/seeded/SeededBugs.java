@@ -330,14 +330,14 @@ public final class SeededBugs {
                         "damage of tables"),
                 SeededBug.of(
                         "older runs are read before newer ones",
-                        "read/ReadPath.java",
+                        "read/KeySearch.java",
                         "for (TableRun run : runs) {",
-                        "for (TableRun run : List.of(runs).reversed()) {",
+                        "for (TableRun run : java.util.List.of(runs).reversed()) {",
                         "crash flushes",
                         "crash merges down the levels"),
                 SeededBug.of(
                         "a get does not see range deletions in tables",
-                        "read/ReadPath.java",
+                        "read/KeySearch.java",
                         "written < covering",
                         "written < covering - Long.MAX_VALUE",
                         "crash ranges deleted",

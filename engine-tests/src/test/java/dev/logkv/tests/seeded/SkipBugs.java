@@ -94,8 +94,8 @@ final class SkipBugs {
                 SeededBug.of(
                         "the lookup of a key with many versions ignores the snapshot",
                         "read/LiveEntries.java",
-                        "key.bucket(), key.key(), visible)",
-                        "key.bucket(), key.key(), Long.MAX_VALUE)",
+                        "key.bucket(), key.key(), visible,",
+                        "key.bucket(), key.key(), Long.MAX_VALUE,",
                         MODEL),
                 SeededBug.of(
                         "merging groups of range deletions loses the older group",

@@ -3,6 +3,7 @@ package dev.logkv.engine.log;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.fs.SyncedOutput;
@@ -46,6 +47,7 @@ public final class Segment {
     private final long createdMillis;
 
     private final PrefaultGuard prefaultGuard;
+    private final LogVerifier verifier;
 
     /** End of the range claimed from {@link #prefaultGuard}. */
     private long takenBytes;
@@ -97,6 +99,7 @@ public final class Segment {
         this.createdMillis = header.createdMillis();
         this.usedBytes = usedBytes;
         this.prefaultGuard = prefaultGuard;
+        this.verifier = new RecordVerifier(bytes, header);
         this.takenBytes = usedBytes;
         this.lastChecksum = lastChecksum;
         this.lastTimeDelta = lastTimeDelta;
@@ -145,6 +148,10 @@ public final class Segment {
 
     public SegmentHeader header() {
         return header;
+    }
+
+    public LogVerifier verifier() {
+        return verifier;
     }
 
     /** Returns the name of the file. */

@@ -51,6 +51,11 @@ public final class Health {
         metCorruption = listener;
     }
 
+    /** Reports corruption that was found in the background, as if a read had met it. */
+    public void reportCorruption(LogKVException.Corruption cause) {
+        metCorruption.accept(cause);
+    }
+
     /** Reports a fault that leaves the store writable. */
     public void report(Event fault) {
         events.fire(fault);

@@ -38,6 +38,7 @@ final class LiveEntries {
     private final long visible;
     private final long nowMillis;
     private final long hashSeed;
+    private final boolean verifies;
     private final MergingCursor merge;
     private final int sourceCount;
     private final GapTracker gaps;
@@ -67,7 +68,13 @@ final class LiveEntries {
      * @param gaps taken from the hints before the view was pinned
      */
     record Reader(
-            View view, long visible, long nowMillis, SkipHints hints, Gaps gaps, long hashSeed) {}
+            View view,
+            long visible,
+            long nowMillis,
+            SkipHints hints,
+            Gaps gaps,
+            long hashSeed,
+            boolean verifies) {}
 
     /**
      * Creates the iterator.
@@ -86,6 +93,7 @@ final class LiveEntries {
         this.visible = reader.visible();
         this.nowMillis = reader.nowMillis();
         this.hashSeed = reader.hashSeed();
+        this.verifies = reader.verifies();
         this.deletions = view.hasRangeDeletions() ? all : null;
         this.sourceCount = sources.length;
         this.merge = MergingCursor.ofSkipping(sources, reversed);
@@ -225,7 +233,7 @@ final class LiveEntries {
     private long lookUp() {
         BucketKey key = BucketKey.of(current);
         long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
-        Operation found = ReadPath.findVisible(view, hash, key.bucket(), key.key(), visible);
+        Operation found = KeySearch.find(view, hash, key.bucket(), key.key(), visible, verifies);
         seekPastKey();
         if (found == null) {
             return INVISIBLE;

@@ -106,12 +106,17 @@ final class MultiGet {
     /**
      * Searches for a batch of keys. It sees everything that was visible before the call. The other
      * methods then refer to these keys, numbered from 0.
+     *
+     * @param verifies whether the reader always verifies; all keys then need a regular lookup
      */
-    void look(byte[][] keys, int from, int count) {
+    void look(byte[][] keys, int from, int count, boolean verifies) {
         forget();
         for (int i = 0; i < count; i++) {
             hashes[i] = KeyHash.of(hashSeed, bucket, keys[from + i]);
             left[i] = i;
+        }
+        if (verifies) {
+            return;
         }
         try {
             search(keys, from, count);

@@ -1,22 +1,18 @@
 package dev.logkv.engine.read;
 
 import dev.logkv.Entry;
-import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.entry.SkippingCursor;
+import dev.logkv.engine.log.values.ValueSegments;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Recorded;
-import dev.logkv.engine.memtable.Memtable;
-import dev.logkv.engine.table.Table;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -30,10 +26,6 @@ import org.jspecify.annotations.Nullable;
  * runs, newest first, for the newest visible operation on the key, and reads it in place.
  * Thread-safe. A read never waits for a writer. It takes a lock only to build or extend a
  * memtable's index of key order, range deletions or old versions.
- *
- * <p>The search stops at the first memtable or run with a visible version of the key, because all
- * its versions are newer than those in later sources. The key is absent if a range deletion in a
- * source covers it and that source has no newer version.
  */
 public final class ReadPath {
 
@@ -52,6 +44,9 @@ public final class ReadPath {
     private final Meter gets;
     private final long hashSeed;
 
+    /** Whether reads verify the bytes that they use, even if those were verified earlier. */
+    private final boolean verifies;
+
     /** The hints of a snapshot or transaction, or null to use the store's. */
     private final @Nullable SkipHints fork;
 
@@ -62,7 +57,9 @@ public final class ReadPath {
             Leaks leaks,
             InstantSource clock,
             Measures measures,
-            long hashSeed) {
+            long hashSeed,
+            boolean verifies) {
+        this.verifies = verifies;
         this.state = state;
         this.reads = reads;
         this.health = health;
@@ -74,7 +71,8 @@ public final class ReadPath {
         this.fork = null;
     }
 
-    private ReadPath(ReadPath other, ReadState state, @Nullable SkipHints fork) {
+    private ReadPath(ReadPath other, ReadState state, @Nullable SkipHints fork, boolean verifies) {
+        this.verifies = verifies;
         this.state = state;
         this.reads = other.reads;
         this.health = other.health;
@@ -88,7 +86,15 @@ public final class ReadPath {
 
     /** Returns a read path that uses the skip hints of a snapshot or transaction. */
     public ReadPath with(SkipHints hints) {
-        return new ReadPath(this, state, hints);
+        return new ReadPath(this, state, hints, verifies);
+    }
+
+    /**
+     * Returns a read path that verifies on every read. What is read in order to be written again
+     * must use it, or corrupt bytes would get a new, valid checksum.
+     */
+    public ReadPath verifying() {
+        return verifies ? this : new ReadPath(this, state, fork, true);
     }
 
     /**
@@ -98,7 +104,8 @@ public final class ReadPath {
     public final class PinnedView implements AutoCloseable {
 
         private final View view = state.pin();
-        private final ReadPath path = new ReadPath(ReadPath.this, state.stayingAt(view), null);
+        private final ReadPath path =
+                new ReadPath(ReadPath.this, state.stayingAt(view), null, verifies);
 
         /** Returns a read path that always uses the pinned view. */
         public ReadPath path() {
@@ -214,12 +221,12 @@ public final class ReadPath {
                     new MultiGet(view, bucket, hashSeed, Math.min(MultiGet.KEYS, all.length));
             for (int from = 0; from < all.length; from += MultiGet.KEYS) {
                 int count = Math.min(MultiGet.KEYS, all.length - from);
-                ahead.look(all, from, count);
+                ahead.look(all, from, count, verifies);
                 for (int i = 0; i < count; i++) {
                     byte[] key = all[from + i];
                     Operation found = ahead.find(i, key, visible);
                     if (found == null && !ahead.isAbsent(i)) {
-                        found = findVisible(view, ahead.hash(i), bucket, key, visible);
+                        found = KeySearch.find(view, ahead.hash(i), bucket, key, visible, verifies);
                     }
                     values.add(
                             found != null && found.isLiveAt(now) ? copyOfValue(found, view) : null);
@@ -277,7 +284,7 @@ public final class ReadPath {
             Operation found = find(view, hash, bucket, key, sequence);
             MemorySegment value = null;
             if (found != null && found.isLiveAt(nowMillis)) {
-                value = view.values.value(found, true);
+                value = values(view).value(found, true);
                 if (reads != null) {
                     reads.expiresAt(found.expiryMillis());
                 }
@@ -312,9 +319,13 @@ public final class ReadPath {
         }
     }
 
-    private static byte[] copyOfValue(Operation found, View view) {
+    private ValueSegments values(View view) {
+        return verifies ? view.values.verifying() : view.values;
+    }
+
+    private byte[] copyOfValue(Operation found, View view) {
         return found.isSeparated()
-                ? view.values.copyOfValue(found, true)
+                ? values(view).copyOfValue(found, true)
                 : Bytes.copy(found.bytes(), found.valueOffset(), found.valueBytes());
     }
 
@@ -325,75 +336,7 @@ public final class ReadPath {
 
     /** The view is taken before the sequence number, see {@link ReadState}. */
     private @Nullable Operation find(View view, long hash, int bucket, byte[] key, long sequence) {
-        return findVisible(view, hash, bucket, key, visible(sequence));
-    }
-
-    /** Returns the newest visible operation on a key, or null where there is none. */
-    static @Nullable Operation findVisible(
-            View view, long hash, int bucket, byte[] key, long sequence) {
-        for (Memtable memtable : view.memtables) {
-            if (memtable.entries() == 0) {
-                continue; // its segment is new
-            }
-            if (memtable.hasRangeDeletions()) {
-                long found = memtable.findSequence(hash, bucket, key, sequence);
-                long newerThan = Math.max(found, RangeDeletions.NOT_COVERED);
-                if (memtable.rangeDeletions().covering(bucket, key, newerThan, sequence)
-                        > newerThan) {
-                    return null;
-                }
-                if (found >= 0) {
-                    return memtable.operation(found, new Operation());
-                }
-            } else {
-                long offset = memtable.find(hash, bucket, key, sequence);
-                if (offset >= 0) {
-                    return new Operation().at(memtable.log(), offset);
-                }
-            }
-        }
-        return findInTables(view, hash, bucket, key, sequence);
-    }
-
-    private static @Nullable Operation findInTables(
-            View view, long hash, int bucket, byte[] key, long sequence) {
-        long prefix = Keys.prefix(key);
-        TableRun[] runs = view.runs;
-        for (TableRun run : runs) {
-            Table table = run.tableFor(bucket, key, prefix);
-            if (table == null) {
-                continue;
-            }
-            try {
-                long covering =
-                        table.hasRangeDeletions()
-                                ? table.rangeDeletions().covering(bucket, key, sequence)
-                                : RangeDeletions.NOT_COVERED;
-                long entry = table.locate(hash, bucket, key, sequence);
-                if (entry != Table.ABSENT) {
-                    Operation found = new Operation();
-                    long written;
-                    if (entry != Table.UNKNOWN) {
-                        written = table.read(entry, found);
-                    } else if (run == runs[runs.length - 1]) {
-                        written = table.findLast(hash, bucket, key, sequence, found);
-                    } else {
-                        written = table.find(hash, bucket, key, sequence, found);
-                    }
-                    if (written != Table.ABSENT) {
-                        boolean covered =
-                                covering != RangeDeletions.NOT_COVERED && written < covering;
-                        return covered ? null : found;
-                    }
-                }
-                if (covering != RangeDeletions.NOT_COVERED) {
-                    return null;
-                }
-            } catch (LogKVException.Corruption cause) {
-                TableRun.rethrowIfWithin(table, bucket, key, cause);
-            }
-        }
-        return null;
+        return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies);
     }
 
     /** Returns a cursor over a range as it was at a sequence number. */
@@ -461,16 +404,19 @@ public final class ReadPath {
                                     from,
                                     to,
                                     keys.reversed(),
+                                    verifies,
                                     lost -> deletions.hideAll(lost, source, overlay.hidden()));
                 }
             }
-            var reader = new LiveEntries.Reader(view, visible, nowMillis, hints, gaps, hashSeed);
+            var reader =
+                    new LiveEntries.Reader(
+                            view, visible, nowMillis, hints, gaps, hashSeed, verifies);
             LiveEntries entries = new LiveEntries(reader, keys, sources, deletions, overlay);
             settle(view);
             return new StoreCursor(
                     entries,
                     limit,
-                    view.values,
+                    values(view),
                     health,
                     leaks,
                     measures,

@@ -127,6 +127,23 @@ public final class View {
         return number -> Objects.requireNonNull(tables.get(number));
     }
 
+    /** Returns the table with a number, or null if this view has none. */
+    public @Nullable Table table(long number) {
+        for (TableRun run : runs) {
+            for (int i = 0; i < run.count(); i++) {
+                if (run.table(i).number() == number) {
+                    return run.table(i);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the value segment with an id, or null if this view has none. */
+    public @Nullable ValueSegment valueSegment(long id) {
+        return values.find(id);
+    }
+
     public Memtable active() {
         return memtables[0];
     }

@@ -19,29 +19,35 @@ record ReadPoint(
         ReadPath.@Nullable PinnedView pinned) {
 
     static ReadPoint ofSnapshot(StoreParts parts) {
-        return of(parts, Snapshots::take);
+        return of(parts, parts.readPath(), Snapshots::take);
     }
 
+    /** A transaction always verifies, because it may write what it reads. */
     static ReadPoint ofTransaction(StoreParts parts) {
-        return of(parts, snapshots -> snapshots.take(parts.expiryClock()));
+        return of(
+                parts,
+                parts.readPath().verifying(),
+                snapshots -> snapshots.take(parts.expiryClock()));
     }
 
-    private static ReadPoint of(StoreParts parts, Function<Snapshots, Snapshots.Held> taking) {
+    private static ReadPoint of(
+            StoreParts parts, ReadPath base, Function<Snapshots, Snapshots.Held> taking) {
         Snapshots snapshots = parts.snapshots();
         if (!parts.health().isForReading()) {
-            return of(parts, taking, null);
+            return of(parts, base, taking, null);
         }
         synchronized (snapshots) { // no refresh between the pin and the registration
-            return of(parts, taking, parts.readPath().new PinnedView());
+            return of(parts, base, taking, base.new PinnedView());
         }
     }
 
     private static ReadPoint of(
             StoreParts parts,
+            ReadPath base,
             Function<Snapshots, Snapshots.Held> taking,
             ReadPath.@Nullable PinnedView pinned) {
         SkipHints hints = parts.state().view().hints().fork(); // must precede the sequence number
-        ReadPath path = (pinned == null ? parts.readPath() : pinned.path()).with(hints);
+        ReadPath path = (pinned == null ? base : pinned.path()).with(hints);
         return new ReadPoint(
                 parts.snapshots(), taking.apply(parts.snapshots()), path, hints, pinned);
     }

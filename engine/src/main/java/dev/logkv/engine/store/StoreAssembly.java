@@ -29,6 +29,7 @@ import dev.logkv.engine.task.RetryPolicy;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Supervisor;
+import dev.logkv.engine.tree.BackgroundScrub;
 import dev.logkv.engine.tree.CompactionContext;
 import dev.logkv.engine.tree.CompactionTask;
 import dev.logkv.engine.tree.DiskBudget;
@@ -80,6 +81,7 @@ final class StoreAssembly {
     private final Signal toReclaim = new Signal();
     private final Signal toMerge = new Signal();
     private final Signal toFlush = new Signal();
+    private final Signal toScrub = new Signal();
 
     StoreAssembly(
             Environment environment,
@@ -297,7 +299,8 @@ final class StoreAssembly {
                                 leaks,
                                 environment.expiryClock(options),
                                 measures,
-                                manifest.hashSeed()),
+                                manifest.hashSeed(),
+                                options.verifyReads()),
                         new ConflictChecker(state, health, manifest.hashSeed()),
                         starvationGuard,
                         new TransactionScope(),
@@ -331,6 +334,7 @@ final class StoreAssembly {
             parts.supervisor().supervise("reclaim", reclaimer, toReclaim);
         } else {
             start(parts, rebuilder, new PagePrefaulter(log, supply, scheduler));
+            startScrub(parts.supervisor(), context);
         }
         return parts;
     }
@@ -385,6 +389,15 @@ final class StoreAssembly {
         supervisor.supervise("reclaim", parts.reclaimer(), toReclaim);
         supervisor.supervise("compaction", parts.compaction(), toMerge);
         supervisor.supervise("flush", parts.flush(), toFlush);
+    }
+
+    private void startScrub(Supervisor supervisor, CompactionContext context) {
+        if (options.scrubBytesPerSecond() > 0) {
+            supervisor.supervise(
+                    "scrub",
+                    new BackgroundScrub(context, options.scrubBytesPerSecond(), toScrub),
+                    toScrub);
+        }
     }
 
     /** Rounds up, so that only a zero interval disables the background sync. */

@@ -45,6 +45,10 @@ class StoreBucket implements Bucket {
     private final WritePath writePath;
     private final GroupCommit groupCommit;
     private final ReadPath readPath;
+
+    /** The read path of read-modify-write operations. */
+    private final ReadPath verified;
+
     private final TransactionScope transacting;
     private final Transactions transactions;
     private final StarvationGuard starvationGuard;
@@ -65,6 +69,7 @@ class StoreBucket implements Bucket {
         this.writePath = parts.writePath();
         this.groupCommit = parts.groupCommit();
         this.readPath = parts.readPath();
+        this.verified = readPath.verifying();
         this.transacting = parts.transacting();
         this.transactions = new Transactions(parts);
         this.starvationGuard = parts.starvationGuard();
@@ -377,7 +382,7 @@ class StoreBucket implements Bucket {
     }
 
     private @Nullable Entry take(Range range, Predicate<Entry> condition, Durability durability) {
-        Take take = new Take(readPath, this::checkWritable, id, range, condition);
+        Take take = new Take(verified, this::checkWritable, id, range, condition);
         groupCommit.write(take, durability);
         return take.taken();
     }
@@ -398,7 +403,7 @@ class StoreBucket implements Bucket {
                 expiry.equals(Expiry.never())
                         ? null
                         : present -> Arguments.expiryMillis(expiry, present, clock.millis());
-        Update update = new Update(readPath, this::checkWritable, id, key, rule, expiryRule);
+        Update update = new Update(verified, this::checkWritable, id, key, rule, expiryRule);
         groupCommit.write(update, durability);
         return update;
     }

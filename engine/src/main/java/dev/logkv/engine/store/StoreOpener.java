@@ -117,7 +117,9 @@ public final class StoreOpener {
                 options.stallTimeout(),
                 options.eventListener(),
                 options.resources(),
-                options.expiryClock());
+                options.expiryClock(),
+                options.verifyReads(),
+                0); // no disk to scrub
     }
 
     /** Opens the store in a directory of any file system. */

@@ -53,11 +53,25 @@ final class BlockCursor {
 
     /** Moves to a block, with all of its entries left to visit. */
     void enter(int block) {
+        verifyIfScarce(block);
+        enter(block, contents.blocks().read(block));
+    }
+
+    /** Like {@link #enter(int)}; see {@link Blocks#readForScan}. */
+    void enterForScan(int block) {
+        verifyIfScarce(block);
+        enter(block, contents.blocks().readForScan(block));
+    }
+
+    private void verifyIfScarce(int block) {
         if (contents.isMemoryScarce()) {
             contents.blocks().verifyTrusted(block);
         }
-        bytes = contents.blocks().read(block);
-        start = contents.blocks().start(block);
+    }
+
+    private void enter(int block, MemorySegment memory) {
+        bytes = memory;
+        start = contents.blocks().start(block, memory);
         offsets = start + contents.index().entriesEnd(block);
         entries = contents.index().entries(block);
         next = start;

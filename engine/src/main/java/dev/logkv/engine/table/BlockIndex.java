@@ -3,10 +3,12 @@ package dev.logkv.engine.table;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Keys;
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The block index of a table: the key range and file location of each data block. One checksum
@@ -21,6 +23,11 @@ final class BlockIndex {
     private final long descriptors;
     private final long pageChecksums;
     private final long separators;
+
+    /** Null unless this index {@linkplain #verifying verifies} each entry that it uses. */
+    private final @Nullable Sums sums;
+
+    private record Sums(PieceSums pieces, String name) {}
 
     /**
      * @param file the entire file
@@ -42,6 +49,11 @@ final class BlockIndex {
     }
 
     private BlockIndex(MemorySegment index, TableFooter footer) {
+        this(null, index, footer);
+    }
+
+    private BlockIndex(@Nullable Sums sums, MemorySegment index, TableFooter footer) {
+        this.sums = sums;
         bytes = index;
         offset = footer.indexOffset();
         blocks = footer.blocks();
@@ -84,6 +96,65 @@ final class BlockIndex {
                 footer.indexChecksum(),
                 name,
                 "index");
+    }
+
+    /**
+     * Returns this index for readers that verify on every read. Its searches and separators throw
+     * {@link LogKVException.Corruption} rather than use a corrupt entry. A descriptor must be
+     * {@linkplain #verifyEntry verified} before it is used.
+     *
+     * @throws LogKVException.Corruption if the index is already corrupt
+     */
+    BlockIndex verifying(TableFooter footer, String name) {
+        PieceSums pieces = new PieceSums(bytes, 0, bytes.byteSize());
+        if (pieces.checksum() != footer.indexChecksum()) {
+            throw StoredChecksum.mismatch(
+                    name, offset, "index", footer.indexChecksum(), pieces.checksum());
+        }
+        return new BlockIndex(new Sums(pieces, name), bytes, footer);
+    }
+
+    boolean isVerifying() {
+        return sums != null;
+    }
+
+    /** Verifies the checksum of this index, which may be a corrected copy of the stored one. */
+    void verifyAll(TableFooter footer, String name) {
+        int actual = ScratchArrays.checksum(bytes, 0, bytes.byteSize());
+        if (actual != footer.indexChecksum()) {
+            throw StoredChecksum.mismatch(name, offset, "index", footer.indexChecksum(), actual);
+        }
+    }
+
+    /** Verifies a block's fence and descriptor, if this index is {@link #verifying}. */
+    void verifyEntry(int block) {
+        if (sums != null) {
+            verifyFence(block);
+            verifyBytes(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
+        }
+    }
+
+    private void verifyFence(int block) {
+        if (sums != null && block >= 0 && block < blocks) {
+            verifyBytes((long) block * IndexLayout.FENCE_BYTES, IndexLayout.FENCE_BYTES);
+        }
+    }
+
+    private void verifyBytes(long at, int count) {
+        if (sums != null && sums.pieces().verify(at, at + count) == PieceSums.CHANGED) {
+            throw new LogKVException.Corruption(
+                    sums.name(), offset, "checksum mismatch in the index");
+        }
+    }
+
+    /** Returns the offset of a block's separator, after verifying it and the block's entry. */
+    private long separatorAt(int block) {
+        verifyEntry(block);
+        long at = separators + IndexLayout.separator(bytes, descriptor(block));
+        if (sums != null) {
+            verifyBytes(at, IndexLayout.keyBytes(bytes, (long) block * IndexLayout.FENCE_BYTES));
+        }
+        return at;
     }
 
     /**
@@ -145,6 +216,9 @@ final class BlockIndex {
                 high = middle;
             }
         }
+        // Only the comparisons on either side of the result decide whether it is right.
+        verifyFence(low - 1);
+        verifyFence(low);
         return low;
     }
 
@@ -170,6 +244,8 @@ final class BlockIndex {
                 high = middle;
             }
         }
+        verifyFence(low - 1);
+        verifyFence(low);
         return low;
     }
 
@@ -181,6 +257,7 @@ final class BlockIndex {
 
     /** Returns whether the separator of a block is before a key. */
     boolean isBefore(int block, BucketKey place) {
+        verifyFence(block);
         return isBefore(block, place, Keys.prefix(place.key()));
     }
 
@@ -190,7 +267,7 @@ final class BlockIndex {
             return order < 0;
         }
         long fence = (long) block * IndexLayout.FENCE_BYTES;
-        long separator = separators + IndexLayout.separator(bytes, descriptor(block));
+        long separator = separatorAt(block);
         return Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), place.key()) < 0;
     }
 
@@ -200,7 +277,7 @@ final class BlockIndex {
      */
     boolean isSeparator(int block, int bucket, byte[] key) {
         long fence = (long) block * IndexLayout.FENCE_BYTES;
-        long separator = separators + IndexLayout.separator(bytes, descriptor(block));
+        long separator = separatorAt(block);
         return IndexLayout.bucket(bytes, fence) == bucket
                 && Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), key) == 0;
     }
@@ -249,7 +326,7 @@ final class BlockIndex {
     /** Returns the separator of a block. */
     BucketKey separator(int block) {
         long fence = (long) block * IndexLayout.FENCE_BYTES;
-        long from = separators + IndexLayout.separator(bytes, descriptor(block));
+        long from = separatorAt(block);
         return new BucketKey(
                 IndexLayout.bucket(bytes, fence),
                 Bytes.copy(bytes, from, IndexLayout.keyBytes(bytes, fence)));

@@ -90,6 +90,7 @@ final class BlockLookup {
      */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
         if (contents.isMemoryScarce()) {
+            index.verifyEntry(block);
             contents.loadBlock(block);
         }
         if (contents.blocks().isPacked(block)) {

@@ -20,17 +20,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A compressed block is copied, checksummed and decompressed for each read. The result is on the
  * heap, so it stays readable as long as a reader refers to it.
+ *
+ * <p>The blocks of {@linkplain TableContents#verifying verifying contents} are checksummed for each
+ * read, whether compressed or not.
  */
 final class Blocks {
     private static final byte UNTOUCHED = 0;
     private static final byte TRUSTED = 1;
     private static final byte VERIFIED = 2;
 
+    /** A larger block has a single entry, and is verified in place. */
+    private static final int COPIED_BYTES_MAX = 64 << 10;
+
     private final MemorySegment file;
     private final BlockIndex index;
     private final String name;
     private final @Nullable BlockCompressor compressor;
     private final boolean arePacked;
+    private final boolean verifiesAlways;
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
@@ -48,6 +55,7 @@ final class Blocks {
             String name,
             @Nullable BlockCompressor compressor,
             boolean arePacked,
+            boolean verifiesAlways,
             BooleanSupplier trusted,
             ColdPages cold) {
         this.file = file;
@@ -55,6 +63,7 @@ final class Blocks {
         this.name = name;
         this.compressor = compressor;
         this.arePacked = arePacked;
+        this.verifiesAlways = verifiesAlways;
         this.trusted = trusted;
         this.cold = cold;
         this.states = new byte[index.blocks()];
@@ -67,13 +76,33 @@ final class Blocks {
      * @throws LogKVException.Corruption if the block is corrupt
      */
     MemorySegment read(int block) {
-        touch(block);
+        if (verifiesAlways) {
+            checkAgain(block);
+        } else {
+            touch(block);
+        }
         return isCompressed(block) ? decompressed(block) : file;
     }
 
+    /**
+     * Like {@link #read}, for a reader that may stay in the block for long. If reads always verify,
+     * it gets a copy, which cannot change after its verification.
+     */
+    MemorySegment readForScan(int block) {
+        if (!verifiesAlways) {
+            return read(block);
+        }
+        index.verifyEntry(block);
+        if (isCompressed(block) || index.storedBytes(block) > COPIED_BYTES_MAX) {
+            return read(block);
+        }
+        touch(block);
+        return MemorySegment.ofArray(stored(block)).asReadOnly();
+    }
+
     /** Returns the offset of a block in the result of {@link #read}. */
-    long start(int block) {
-        return isCompressed(block) ? 0 : index.offset(block);
+    long start(int block, MemorySegment bytes) {
+        return bytes == file ? index.offset(block) : 0;
     }
 
     private boolean isCompressed(int block) {
@@ -82,6 +111,7 @@ final class Blocks {
 
     /** Returns whether {@link #search} can read a block. */
     boolean isPacked(int block) {
+        index.verifyEntry(block);
         return arePacked && isCompressed(block);
     }
 
@@ -121,6 +151,7 @@ final class Blocks {
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkAgain(int block) {
+        index.verifyEntry(block);
         boolean wasVerified = states[block] == VERIFIED;
         touch(block);
         boolean isJustVerified = !wasVerified && states[block] == VERIFIED;
@@ -135,13 +166,11 @@ final class Blocks {
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkStored(int block) {
-        StoredChecksum.check(
-                file,
-                index.offset(block),
-                index.storedBytes(block),
-                index.checksum(block),
-                name,
-                part(block));
+        long offset = index.offset(block);
+        int actual = ScratchArrays.checksum(file, offset, index.storedBytes(block));
+        if (actual != index.checksum(block)) {
+            throw StoredChecksum.mismatch(name, offset, part(block), index.checksum(block), actual);
+        }
     }
 
     private void verify(int block) {
@@ -150,7 +179,7 @@ final class Blocks {
     }
 
     private void checkEntries(int block, MemorySegment bytes) {
-        EntryLayout.check(bytes, start(block), index, block, name);
+        EntryLayout.check(bytes, start(block, bytes), index, block, name);
         MappedReads.settle();
         states[block] = VERIFIED;
     }

@@ -129,7 +129,7 @@ public final class CorruptTable {
             int end = next < 0 ? blocks : next;
             lost.add(
                     index.isWhole()
-                            ? table.spanOfBlocks(index.blocks(), first, end - 1)
+                            ? TableSpans.ofBlocks(table, index.blocks(), first, end - 1)
                             : spanBetween(entries, first - 1, next));
             first = intact.nextClearBit(end);
         }

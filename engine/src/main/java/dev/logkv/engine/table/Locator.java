@@ -25,6 +25,7 @@ final class Locator {
     private final LocatorLayout layout;
     private final BlockIndex index;
     private final String name;
+    private final boolean verifiesAlways;
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
@@ -40,6 +41,7 @@ final class Locator {
             TableFooter footer,
             BlockIndex index,
             String name,
+            boolean verifiesAlways,
             BooleanSupplier trusted,
             ColdPages cold) {
         this.file = file;
@@ -48,6 +50,7 @@ final class Locator {
         this.layout = LocatorLayout.of(footer.version(), footer.blocks());
         this.index = index;
         this.name = name;
+        this.verifiesAlways = verifiesAlways;
         this.trusted = trusted;
         this.cold = cold;
         this.states = new byte[(int) LocatorLayout.pages(lines)];
@@ -77,6 +80,15 @@ final class Locator {
             touch(page);
         }
         return offset + line * LocatorLayout.LINE_BYTES;
+    }
+
+    /** Like {@link #lineOffset}, but verifies the line again if reads always verify. */
+    long verifiedLineOffset(long line) {
+        long at = lineOffset(line);
+        if (verifiesAlways) {
+            verify(LocatorLayout.page(line));
+        }
+        return at;
     }
 
     /**
@@ -158,13 +170,12 @@ final class Locator {
     }
 
     private void verify(int page) {
-        StoredChecksum.check(
-                file,
-                offset + (long) page * LocatorLayout.PAGE_BYTES,
-                pageBytes(page),
-                index.pageChecksum(page),
-                name,
-                "locator page " + page);
+        long from = offset + (long) page * LocatorLayout.PAGE_BYTES;
+        int expected = index.pageChecksum(page);
+        int actual = ScratchArrays.checksum(file, from, pageBytes(page));
+        if (actual != expected) {
+            throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
+        }
         MappedReads.settle();
         states[page] = VERIFIED;
     }

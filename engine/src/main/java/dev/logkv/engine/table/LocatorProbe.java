@@ -66,7 +66,7 @@ final class LocatorProbe {
         }
         line = next;
         overflows = false;
-        at = locator.lineOffset(next);
+        at = locator.verifiedLineOffset(next);
         end = at + LocatorLayout.LINE_BYTES;
     }
 }

@@ -7,6 +7,7 @@ import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.Varlong;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The point lookups of an open {@link Table}. In an uncompressed table that fits into memory, the
@@ -24,6 +25,7 @@ final class PointLookup {
     private final MemorySegment file;
     private final Locator locator;
     private final BlockLookup byBlock;
+    private final TableFooter footer;
     private final long blocksEnd;
     private final boolean mayBypassLocator;
 
@@ -42,6 +44,9 @@ final class PointLookup {
     /** Misses minus hits among the recent calls of {@link #findLast}. Races may lose updates. */
     private int absences;
 
+    /** Created on first use; racing threads may each create it. */
+    private volatile @Nullable PointLookup verifying;
+
     /**
      * @param mayBypassLocator whether to fall back to the index where the locator is corrupt
      */
@@ -52,12 +57,27 @@ final class PointLookup {
         this.byBlock = new BlockLookup(contents);
         this.blocksEnd = footer.locatorOffset();
         this.mayBypassLocator = mayBypassLocator;
-        this.isDirect = !footer.isPacked() && footer.compression() == 0 && !mayBypassLocator;
+        this.footer = footer;
+        this.isDirect =
+                !footer.isPacked()
+                        && footer.compression() == 0
+                        && !mayBypassLocator
+                        && !contents.index().isVerifying();
         this.bases = new long[isDirect ? contents.index().blocks() : 0];
     }
 
     TableContents contents() {
         return contents;
+    }
+
+    /** Returns the lookups in the {@linkplain TableContents#verifying verifying contents}. */
+    PointLookup verifying() {
+        PointLookup known = verifying;
+        if (known == null) {
+            known = new PointLookup(contents.verifying(), footer, mayBypassLocator);
+            verifying = known;
+        }
+        return known;
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeySpan;
@@ -10,6 +9,7 @@ import dev.logkv.engine.entry.Loss;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSweep;
 import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A table is usable as long as the arena that owns its mapping is open. Later access throws
  * {@link IllegalStateException}.
  *
- * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. A read never
- * returns a wrong value, and never reports an existing key as absent. If the disk cannot read a
- * page, the access throws {@link InternalError}, as with any mapping.
+ * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. Only {@link
+ * #findVerified}, a verifying {@link #scan} and {@link #cursorForMerge} detect bytes that change
+ * after their first use. If the disk cannot read a page, the access throws {@link InternalError},
+ * as with any mapping.
  */
 public final class Table {
 
@@ -249,6 +250,19 @@ public final class Table {
     }
 
     /**
+     * Like {@link #find}, but verifies the bytes that it uses, even if they were verified earlier.
+     *
+     * @param isLast whether to search like {@link #findLast}
+     */
+    public long findVerified(
+            long hash, int bucket, byte[] key, long sequenceMax, boolean isLast, Operation view) {
+        PointLookup verifying = lookup().verifying();
+        return isLast
+                ? verifying.findLast(hash, bucket, key, sequenceMax, view)
+                : verifying.find(hash, bucket, key, sequenceMax, view);
+    }
+
+    /**
      * Returns the offset in {@link #bytes} of the first locator line that a lookup reads, for
      * prefetching. Returns {@link #ABSENT} if that line must be loaded or verified first, or if the
      * table is compressed. Does not read the line.
@@ -314,6 +328,16 @@ public final class Table {
      */
     public TableCursor cursor(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
         return new TableCursor(contents(), from, to, reversed, null);
+    }
+
+    /**
+     * Like {@link #cursor}, for a scan.
+     *
+     * @param verifies whether to verify the bytes that it uses, even if they were verified earlier
+     */
+    public TableCursor scan(BucketKey from, BucketKey to, boolean reversed, boolean verifies) {
+        return new TableCursor(
+                verifies ? contents().verifying() : contents(), from, to, reversed, null);
     }
 
     /**
@@ -387,6 +411,11 @@ public final class Table {
         new Table(this).checkSums();
     }
 
+    /** Returns a sweep of the file, for the background scrub. */
+    public FileSweep sweep() {
+        return new TableSweep(this);
+    }
+
     /**
      * The numbers of readable entries in a table.
      *
@@ -414,41 +443,14 @@ public final class Table {
 
     /** Returns the key range that the entries and range deletions may cover. */
     public KeySpan span() {
-        return span(properties().first(), properties().last(), Integer.MAX_VALUE);
-    }
-
-    /** Returns the key range that consecutive blocks may cover, whether or not they are corrupt. */
-    KeySpan spanOfBlocks(BlockIndex index, int first, int last) {
-        BucketKey from = BucketKey.later(index.separator(first), properties().first());
-        return span(from, index.lastPlace(last, properties().last()), last);
-    }
-
-    /**
-     * Returns a key range that includes its upper bound, unless the locator shows that no block up
-     * to {@code lastBlock} contains that key.
-     */
-    private KeySpan span(BucketKey from, BucketKey to, int lastBlock) {
-        try {
-            long hash = KeyHash.of(hashSeed(), to.bucket(), to.key());
-            return mayStartBy(lastBlock, hash) ? KeySpan.closed(from, to) : new KeySpan(from, to);
-        } catch (LogKVException.Corruption _) {
-            return KeySpan.closed(from, to);
-        }
-    }
-
-    /**
-     * Returns whether the locator has a slot for a hash that leads to a block up to the given one.
-     */
-    private boolean mayStartBy(int lastBlock, long hash) {
-        long place = new LocatorProbe(contents(), hash).next(); // later slots lead to later blocks
-        return place != LocatorProbe.END && LocatorLayout.block(place) <= lastBlock;
+        return TableSpans.of(this);
     }
 
     /**
      * Returns the key range of the block that a cursor of this table is in, or has failed to enter.
      */
     public KeySpan spanAt(TableCursor cursor) {
-        return spanOfBlocks(cursor.index(), cursor.block(), cursor.block());
+        return TableSpans.ofBlocks(this, cursor.index(), cursor.block(), cursor.block());
     }
 
     /**

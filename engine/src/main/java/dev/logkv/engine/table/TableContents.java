@@ -27,6 +27,7 @@ final class TableContents {
     private final TableFooter footer;
     private final String name;
     private final @Nullable Residency residency;
+    private final @Nullable BlockCompressor compressor;
     private final boolean fresh;
     private final BlockIndex index;
     private final Locator locator;
@@ -38,6 +39,9 @@ final class TableContents {
 
     /** Whether the index is verified. Racing threads may each verify it. */
     private boolean indexVerified;
+
+    /** See {@link #verifying}. Created on first use; racing threads may each create it. */
+    private volatile @Nullable TableContents verifying;
 
     TableContents(
             MemorySegment file,
@@ -63,6 +67,8 @@ final class TableContents {
             @Nullable Residency residency,
             boolean fresh) {
         this.file = file;
+        this.compressor = compressor;
+        this.verifying = index.isVerifying() ? this : null;
         this.footer = footer;
         this.name = name;
         this.residency = residency;
@@ -77,6 +83,7 @@ final class TableContents {
                         footer,
                         index,
                         name,
+                        index.isVerifying(),
                         this::isTrusted,
                         new ColdPages(residency, name, file));
         this.blocks =
@@ -86,6 +93,7 @@ final class TableContents {
                         name,
                         compressor,
                         footer.isPacked(),
+                        index.isVerifying(),
                         this::isTrusted,
                         coldBlocks);
     }
@@ -96,6 +104,22 @@ final class TableContents {
      */
     private boolean isTrusted() {
         return fresh && !isMemoryScarce();
+    }
+
+    /**
+     * Returns these contents for readers that verify every part each time they use it.
+     *
+     * @throws LogKVException.Corruption if the index is corrupt
+     */
+    TableContents verifying() {
+        TableContents known = verifying;
+        if (known == null) {
+            loadPieces(footer.indexOffset(), footer.indexBytes());
+            BlockIndex checked = index.verifying(footer, name);
+            known = new TableContents(file, footer, checked, name, compressor, residency, fresh);
+            verifying = known;
+        }
+        return known;
     }
 
     BlockIndex index() {
@@ -131,17 +155,16 @@ final class TableContents {
     }
 
     /**
-     * Loads the index for the next compaction step, and verifies it if it was not in the page
-     * cache. Only one compaction may read the table at a time.
+     * Loads and verifies the index for the next compaction step. Only one compaction may read the
+     * table at a time.
      *
      * @return the block loader for that step, see {@link #loadForMerge}
      * @throws LogKVException.Corruption if the index is corrupt
      */
     ColdPages beginMerge() {
-        if (load(footer.indexOffset(), footer.indexBytes())) {
-            BlockIndex.verify(file, footer, name);
-            indexVerified = true;
-        }
+        load(footer.indexOffset(), footer.indexBytes());
+        index.verifyAll(footer, name);
+        indexVerified = true;
         return new ColdPages(residency, name, file);
     }
 

@@ -120,12 +120,13 @@ public final class TableCursor implements EntryCursor {
 
     private void enter() {
         int block = block();
+        index.verifyEntry(block);
         if (cold == null) {
             contents.loadForScan(block);
         } else {
             contents.loadForMerge(block, cold);
         }
-        entries.enter(block);
+        entries.enterForScan(block);
         if (reversed && to != null) {
             entries.endAt(to);
         }

@@ -2,6 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Layouts;
+import java.lang.foreign.MemorySegment;
 
 /**
  * Verifies the checksums of all parts of a table, and that the padding, which has no checksum, is
@@ -19,16 +20,30 @@ final class TableSums {
     static void check(Table table) {
         TableContents contents = table.contents();
         BlockIndex index = contents.index();
-        long end = TableHeader.BYTES;
         for (int block = 0; block < index.blocks(); block++) {
             contents.blocks().checkStored(block);
-            end = index.offset(block) + index.storedBytes(block);
         }
-        checkPadding(table, end);
         for (long page = 0; page < LocatorLayout.pages(table.footer().locatorLines()); page++) {
             contents.locator().lineOffset(page * LocatorLayout.PAGE_LINES);
         }
-        table.rangeDeletions();
+        checkMetadata(table, index);
+    }
+
+    /**
+     * Verifies all parts except the blocks and the locator, even if they were verified earlier.
+     *
+     * @throws LogKVException.Corruption if any has changed since it was written
+     */
+    static void checkMetadata(Table table, BlockIndex index) {
+        MemorySegment file = table.bytes();
+        TableFooter footer = table.footer();
+        BlockIndex.verify(file, footer, table.name());
+        int last = index.blocks() - 1;
+        checkPadding(
+                table, last < 0 ? TableHeader.BYTES : index.offset(last) + index.storedBytes(last));
+        DeletionsSection.read(file, footer, table.name());
+        TableHeader.check(file, table.name(), table.number());
+        TableFooter.read(file, table.name(), table.storeId(), table.number());
     }
 
     /**

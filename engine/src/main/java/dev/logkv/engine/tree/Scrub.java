@@ -8,6 +8,7 @@ import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ final class Scrub {
         while (!segments.isEmpty()) {
             long id = segments.remove();
             if (files.listsSegment(id)) {
-                verify(SegmentFiles.name(id), () -> checkSegment(id));
+                verify(SegmentFiles.name(id), () -> files.segment(id).checkRecords());
                 return true;
             }
         }
@@ -60,14 +61,14 @@ final class Scrub {
         return failure;
     }
 
-    private void checkSegment(long id) throws IOException {
-        LogKVException.Corruption cause = files.segment(id).inspect();
-        if (cause != null) {
-            throw cause;
-        }
+    private void verify(String file, Check check) {
+        LogKVException.Io unreadable = verify(file, check, files.corruptFiles()::suspect);
+        failure = unreadable == null ? failure : unreadable;
     }
 
-    private void verify(String file, Check check) {
+    /** Verifies one file; returns the error if it cannot be read, otherwise null. */
+    static LogKVException.@Nullable Io verify(
+            String file, Check check, Consumer<LogKVException.Corruption> corrupt) {
         try {
             try {
                 check.run();
@@ -75,13 +76,15 @@ final class Scrub {
                 MappedReads.settle(); // an unreadable page is not corruption
             }
         } catch (LogKVException.Corruption cause) {
-            files.corruptFiles().suspect(cause);
+            corrupt.accept(cause);
         } catch (IOException | InternalError unreadable) {
-            failure = new LogKVException.Io("cannot read " + file + " to verify it", unreadable);
+            return new LogKVException.Io("cannot read " + file + " to verify it", unreadable);
         }
+        return null;
     }
 
-    private interface Check {
+    /** Verifies an entire file, and throws {@link LogKVException.Corruption} if it is corrupt. */
+    interface Check {
         void run() throws IOException;
     }
 }

@@ -75,6 +75,8 @@ public final class TableSet implements OpenFiles {
     /** Whether the current version has been published to readers. Guarded by this. */
     private boolean shown = true;
 
+    private volatile Runnable whenShown = () -> {};
+
     private TableSet(Directory directory, Manifest manifest, Residency residency) {
         this.directory = directory;
         this.manifest = manifest;
@@ -172,6 +174,11 @@ public final class TableSet implements OpenFiles {
 
     public CorruptFiles corruptFiles() {
         return corruptFiles;
+    }
+
+    /** Sets the listener that runs after each new version is published. It must not block. */
+    void onShown(Runnable listener) {
+        whenShown = listener;
     }
 
     public Version version() {
@@ -382,6 +389,7 @@ public final class TableSet implements OpenFiles {
         retireSegments(state.view(), version, reclaimer);
         update(state, reclaimer, view -> view.withTables(version, runs, values));
         shown = true;
+        whenShown.run();
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.entry.ValuePointer;
 import dev.logkv.engine.fs.ColdPages;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSweep;
 import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.RecordScanner;
@@ -139,8 +140,7 @@ public final class ValueSegment {
      * @throws IOException if the bytes cannot be read
      */
     public LogKVException.@Nullable Corruption inspect() throws IOException {
-        RecordScanner scanner =
-                new RecordScanner(bytes, SegmentHeader.read(bytes, name, id), bytes.byteSize());
+        RecordScanner scanner = new RecordScanner(bytes, header(), bytes.byteSize());
         while (scanner.next()) {
             // next() validates each record
         }
@@ -150,6 +150,31 @@ public final class ValueSegment {
                         ? scanner.isAtEndOfSealed() && !scanner.isFollowed()
                         : scanner.end() == bytes.byteSize();
         return isWhole ? null : new LogKVException.Corruption(name, scanner.end(), scanner.stop());
+    }
+
+    /** Like {@link #inspect}, but throws the corruption. */
+    public void checkRecords() throws IOException {
+        LogKVException.Corruption cause = inspect();
+        if (cause != null) {
+            throw cause;
+        }
+    }
+
+    /** Returns a sweep of the records, for the background scrub. */
+    public FileSweep sweep() {
+        return new SegmentSweep(this);
+    }
+
+    /** Returns the offset of the first intact record after an offset, or the file's length. */
+    long recordAfter(long offset) throws IOException {
+        RecordScanner scanner =
+                new RecordScanner(bytes, (from, to) -> cold.load(from, to - from), header());
+        scanner.moveTo(offset, 0);
+        return scanner.resume() ? scanner.end() : bytes.byteSize();
+    }
+
+    SegmentHeader header() {
+        return SegmentHeader.read(bytes, name, id);
     }
 
     /** Makes reads verify each value again, because the segment has turned out to be corrupt. */
@@ -185,7 +210,7 @@ public final class ValueSegment {
      * @throws LogKVException.Corruption if the value does not match its checksum
      */
     public long offsetOf(Operation operation, boolean alone) {
-        return offsetOf(operation, alone, false);
+        return offsetOf(operation, alone, Check.ONCE);
     }
 
     /**
@@ -193,10 +218,23 @@ public final class ValueSegment {
      * would hide corruption that has occurred since an earlier verification.
      */
     public long offsetForCopy(Operation operation) {
-        return offsetOf(operation, false, true);
+        return offsetOf(operation, false, Check.ALWAYS_AFTER_LOAD);
     }
 
-    private long offsetOf(Operation operation, boolean alone, boolean again) {
+    /** Like {@link #offsetOf(Operation, boolean)}, but always verifies the value. */
+    long verifiedOffsetOf(Operation operation, boolean alone) {
+        return offsetOf(operation, alone, Check.ALWAYS);
+    }
+
+    /** When a value is verified. */
+    private enum Check {
+        ONCE,
+        ALWAYS,
+        /** Also loads the value into the page cache, even if it was read before. */
+        ALWAYS_AFTER_LOAD
+    }
+
+    private long offsetOf(Operation operation, boolean alone, Check check) {
         long pointer = operation.valueOffset();
         long offset = ValuePointer.offset(operation.bytes(), pointer);
         int length = operation.valueBytes();
@@ -215,13 +253,14 @@ public final class ValueSegment {
         int granule = (int) (offset / GRANULE_BYTES);
         long bit = 1L << granule;
         boolean unverified =
-                again || ((!fresh || scarce) && (verified[granule / Long.SIZE] & bit) == 0);
+                check == Check.ALWAYS_AFTER_LOAD
+                        || ((!fresh || scarce) && (verified[granule / Long.SIZE] & bit) == 0);
         if (known != null && scarce && alone) {
             known.load(name, bytes, offset, length);
         } else if (scarce || unverified) {
             cold.load(offset, length);
         }
-        if (unverified) {
+        if (unverified || check == Check.ALWAYS) {
             StoredChecksum.check(
                     bytes,
                     offset,
@@ -230,6 +269,8 @@ public final class ValueSegment {
                     name,
                     "value");
             MappedReads.settle(); // the pointer was read from a mapping, too
+        }
+        if (unverified) {
             WORD.getAndBitwiseOr(verified, granule / Long.SIZE, bit);
         }
         return offset;

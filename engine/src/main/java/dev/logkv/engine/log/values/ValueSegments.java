@@ -31,10 +31,21 @@ public final class ValueSegments {
     /** Null unless the store is read-only. */
     private final @Nullable RecycleGuard guard;
 
+    /** The same segments for readers that always verify; null if this is that instance. */
+    private final @Nullable ValueSegments verifying;
+
     private ValueSegments(ValueSegment[] segments, @Nullable RecycleGuard guard) {
         this.guard = guard;
         this.segments = segments;
         this.ids = Arrays.stream(segments).mapToLong(ValueSegment::id).toArray();
+        this.verifying = new ValueSegments(ids, segments, guard);
+    }
+
+    private ValueSegments(long[] ids, ValueSegment[] segments, @Nullable RecycleGuard guard) {
+        this.guard = guard;
+        this.segments = segments;
+        this.ids = ids;
+        this.verifying = null;
     }
 
     public static ValueSegments of(Collection<ValueSegment> segments) {
@@ -48,6 +59,17 @@ public final class ValueSegments {
     /** Returns these segments for a read-only store, whose writer may recycle them and its log. */
     public ValueSegments guardedWith(Segment[] log) {
         return new ValueSegments(segments, new RecycleGuard(log));
+    }
+
+    /** Returns these segments for a reader that verifies a value each time it reads it. */
+    public ValueSegments verifying() {
+        return verifying == null ? this : verifying;
+    }
+
+    /** Returns the segment with an id, or null. */
+    public @Nullable ValueSegment find(long id) {
+        int index = Arrays.binarySearch(ids, id);
+        return index < 0 ? null : segments[index];
     }
 
     /** Returns the guard of a read-only store's log; null for a writable store. */
@@ -98,11 +120,17 @@ public final class ValueSegments {
     }
 
     private ValueSegment of(long id) {
-        int index = Arrays.binarySearch(ids, id);
-        if (index < 0) {
+        ValueSegment segment = find(id);
+        if (segment == null) {
             throw notListed(id);
         }
-        return segments[index];
+        return segment;
+    }
+
+    private long offsetIn(ValueSegment segment, Operation operation, boolean alone) {
+        return verifying == null
+                ? segment.verifiedOffsetOf(operation, alone)
+                : segment.offsetOf(operation, alone);
     }
 
     /**
@@ -117,7 +145,7 @@ public final class ValueSegments {
             try {
                 return MappedReads.touched(
                         segment.bytes(),
-                        segment.offsetOf(operation, alone),
+                        offsetIn(segment, operation, alone),
                         operation.valueBytes());
             } finally {
                 checkNotRecycled(segment);
@@ -134,7 +162,7 @@ public final class ValueSegments {
             try {
                 return Bytes.copy(
                         segment.bytes(),
-                        segment.offsetOf(operation, alone),
+                        offsetIn(segment, operation, alone),
                         operation.valueBytes());
             } finally {
                 checkNotRecycled(segment);
@@ -155,7 +183,6 @@ public final class ValueSegments {
     }
 
     public boolean holds(ValueSegment segment) {
-        int index = Arrays.binarySearch(ids, segment.id());
-        return index >= 0 && segments[index] == segment;
+        return find(segment.id()) == segment;
     }
 }

@@ -1,0 +1,17 @@
+package dev.logkv.engine.entry;
+
+import java.util.function.IntToLongFunction;
+
+/** Verifies single operations of a log segment, for readers that always verify. Thread-safe. */
+public interface LogVerifier {
+
+    /**
+     * Verifies an operation that has been published.
+     *
+     * @param number its sequence number minus the segment's first
+     * @param offsets maps this number, and each lower one, to the operation's offset
+     * @param withValue false if the header and the key are enough
+     * @throws dev.logkv.LogKVException.Corruption if it is corrupt
+     */
+    void verify(int number, IntToLongFunction offsets, boolean withValue);
+}

@@ -1,0 +1,134 @@
+package dev.logkv.engine.log;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.codec.PieceSums;
+import dev.logkv.engine.codec.StoredChecksum;
+import dev.logkv.engine.entry.LogVerifier;
+import dev.logkv.engine.entry.Operation;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies an operation by the checksum of its record. A long record is read only once, and then
+ * has {@link PieceSums}, so reading one operation of a large batch does not cost the whole batch.
+ * Thread-safe; a race only reads a record twice.
+ */
+final class RecordVerifier implements LogVerifier {
+
+    /** The least length of a long record, and the distance between the entries of the directory. */
+    private static final int LONG_BYTES = 1 << 10;
+
+    private final MemorySegment bytes;
+    private final SegmentHeader header;
+    private final long seed;
+
+    /**
+     * For each multiple of {@link #LONG_BYTES}, the sums of the long record at that offset. Empty
+     * until there are any.
+     */
+    private volatile @Nullable PieceSums[] directory = {};
+
+    RecordVerifier(MemorySegment bytes, SegmentHeader header) {
+        this.bytes = bytes;
+        this.header = header;
+        this.seed = header.seed();
+    }
+
+    @Override
+    public void verify(int number, IntToLongFunction offsets, boolean withValue) {
+        long offset = offsets.applyAsLong(number);
+        PieceSums sums = sumsAt(offset);
+        boolean isIntact =
+                sums == null
+                        ? isRecordIntact(number, offsets, withValue)
+                        : isIntact(sums, offset, withValue);
+        if (!isIntact) {
+            MappedReads.settle(); // otherwise a read error would look like corruption
+            throw new LogKVException.Corruption(
+                    SegmentFiles.name(header.number()),
+                    offset,
+                    "checksum mismatch in the record of this operation");
+        }
+    }
+
+    private @Nullable PieceSums sumsAt(long offset) {
+        @Nullable PieceSums[] known = directory;
+        int first = (int) (offset / LONG_BYTES);
+        for (int i = first; i <= first + 1 && i < known.length; i++) {
+            PieceSums sums = known[i];
+            if (sums != null && sums.contains(offset)) {
+                return sums;
+            }
+        }
+        return null;
+    }
+
+    private boolean isIntact(PieceSums sums, long offset, boolean withValue) {
+        long reached = sums.verify(offset, offset + Operation.HEAD_BYTES_MAX);
+        if (reached == PieceSums.CHANGED) {
+            return false;
+        }
+        long end =
+                withValue
+                        ? Operation.endOf(bytes, offset)
+                        : new Operation().at(bytes, offset).valueOffset();
+        return end <= reached || sums.verify(reached, end) != PieceSums.CHANGED;
+    }
+
+    /**
+     * Searches backwards for the first operation of the record, which follows a header with its
+     * number. A value can imitate that number, but not the checksum.
+     */
+    private boolean isRecordIntact(int number, IntToLongFunction offsets, boolean withValue) {
+        long offset = offsets.applyAsLong(number);
+        for (int first = number; first >= 0; first--) {
+            long record = offsets.applyAsLong(first) - RecordFormat.HEADER_BYTES;
+            if (bytes.get(Layouts.U32, record + RecordFormat.SEQUENCE_DELTA) != first) {
+                continue;
+            }
+            long end = record + bytes.get(Layouts.U32, record + RecordFormat.LENGTH);
+            if (end > offset && end <= bytes.byteSize()) {
+                boolean needsAll =
+                        withValue
+                                && first == number
+                                && end - record > LONG_BYTES
+                                && Operation.countChecked(bytes, offset, end) == 1;
+                if (matches(record, end, needsAll)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean matches(long record, long end, boolean needsAll) {
+        long from = record + RecordFormat.LENGTH;
+        PieceSums sums =
+                needsAll || end - from < LONG_BYTES ? null : new PieceSums(bytes, from, end);
+        int crc = sums == null ? StoredChecksum.of(bytes, from, end - from) : sums.checksum();
+        boolean matches =
+                RecordEncoder.checksum(crc, seed, record)
+                        == bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
+        if (matches && sums != null) {
+            keep(sums, from, end);
+        }
+        return matches;
+    }
+
+    private void keep(PieceSums sums, long from, long to) {
+        @Nullable PieceSums[] known = directory;
+        if (known.length == 0) {
+            known = new PieceSums[(int) Math.ceilDiv(bytes.byteSize(), LONG_BYTES)];
+            directory = known;
+        }
+        Arrays.fill(
+                known,
+                (int) Math.ceilDiv(from, LONG_BYTES),
+                (int) Math.ceilDiv(to, LONG_BYTES),
+                sums);
+    }
+}

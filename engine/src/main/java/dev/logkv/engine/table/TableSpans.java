@@ -1,0 +1,42 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeySpan;
+
+/** The key ranges that a table or its blocks may cover, whether or not they are corrupt. */
+final class TableSpans {
+
+    private TableSpans() {}
+
+    /** Returns the key range of all entries and range deletions. */
+    static KeySpan of(Table table) {
+        return span(
+                table, table.properties().first(), table.properties().last(), Integer.MAX_VALUE);
+    }
+
+    /** Returns the key range of consecutive blocks. */
+    static KeySpan ofBlocks(Table table, BlockIndex index, int first, int last) {
+        BucketKey from = BucketKey.later(index.separator(first), table.properties().first());
+        return span(table, from, index.lastPlace(last, table.properties().last()), last);
+    }
+
+    /**
+     * Returns a key range that includes its upper bound, unless the locator shows that no block up
+     * to {@code lastBlock} contains that key. The locator may be the corrupt part, so it is
+     * verified.
+     */
+    private static KeySpan span(Table table, BucketKey from, BucketKey to, int lastBlock) {
+        try {
+            long hash = KeyHash.of(table.hashSeed(), to.bucket(), to.key());
+            // Later slots lead to later blocks.
+            long place = new LocatorProbe(table.contents().verifying(), hash).next();
+            boolean mayContain =
+                    place != LocatorProbe.END && LocatorLayout.block(place) <= lastBlock;
+            return mayContain ? KeySpan.closed(from, to) : new KeySpan(from, to);
+        } catch (LogKVException.Corruption _) {
+            return KeySpan.closed(from, to);
+        }
+    }
+}
