@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Range;
 import dev.logkv.Stats;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
@@ -52,6 +53,46 @@ class IndexMemoryTest {
 
         assertThat(store.db().stats().indexBytes()).isLessThanOrEqualTo((long) budgetMib << 20);
         store.db().close();
+    }
+
+    /** Range deletions take heap memory, for which the preallocated arrays must leave room. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40_000})
+    void rangeDeletions_afterAnyNumberOfPuts_fillTheirMemtables(int puts) {
+        try (LogKV db = open(4 << 20)) {
+            for (int i = 0; i < puts; i++) {
+                db.put(key(i), new byte[0]);
+            }
+            long before = db.stats().tree().flushes();
+            for (int i = 0; i < 20_000; i++) {
+                db.deleteRange(Range.prefix(key(i)));
+            }
+            db.flush();
+
+            assertThat(db.stats().tree().flushes() - before).isLessThan(25);
+        }
+    }
+
+    /** So does the key order of scans. At this entry size, the arrays alone would just fit. */
+    @Test
+    void tinyEntries_betweenScans_fillTheirMemtables() {
+        try (LogKV db = open(1 << 20)) {
+            for (int i = 0; i < 20_000; i++) {
+                db.put(key(i), new byte[8]);
+                if (i % 100 == 0) {
+                    db.first();
+                }
+            }
+            db.flush();
+
+            assertThat(db.stats().tree().flushes()).isLessThan(15);
+        }
+    }
+
+    private static LogKV open(long memoryBudget) {
+        Options options = Options.builder().memoryBudget(memoryBudget).build();
+        return SimulatedStore.open(SimulatedFileSystem.inMemory(), options, 1, new VirtualClock())
+                .db();
     }
 
     /** Memtables that grow from nothing take several times as much, which stalls the writers. */
