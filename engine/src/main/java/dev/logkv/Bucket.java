@@ -274,8 +274,8 @@ public interface Bucket {
      * @param function receives the current value, or null if the key is absent, and returns the new
      *     value, or null to delete the key. It must not write to the store
      * @return the new value, or null if there is none
-     * @throws LogKVException.Conflict if every attempt conflicted with another write; nothing was
-     *     written
+     * @throws LogKVException.Conflict if every attempt conflicted with another write, or the value
+     *     expired during it; nothing was written
      */
     default byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
         throw new UnsupportedOperationException("compute");

@@ -144,16 +144,32 @@ public abstract sealed class LogKVException extends RuntimeException {
     }
 
     /**
-     * Thrown when another write has changed data that a {@link Transaction} read. The transaction
-     * has written nothing. Run it again from the start, so that it reads the new data. {@link
-     * LogKV#transact} retries automatically, and throws this only if every attempt conflicted.
+     * Thrown when another write has changed data that a {@link Transaction} read, or that data has
+     * expired. The transaction has written nothing. Run it again from the start, so that it reads
+     * the new data. {@link LogKV#transact} retries automatically, and throws this only if every
+     * attempt conflicted.
      */
     public static final class Conflict extends LogKVException {
 
         private static final long serialVersionUID = 1L;
 
+        private final boolean isExpiry;
+
         public Conflict(String message) {
+            this(message, false);
+        }
+
+        public Conflict(String message, boolean isExpiry) {
             super(message, null);
+            this.isExpiry = isExpiry;
+        }
+
+        /**
+         * Returns whether the cause is the expiry of a value that was read, rather than another
+         * write. After retries, this describes the last attempt.
+         */
+        public boolean isExpiry() {
+            return isExpiry;
         }
     }
 

@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
  * locks and blocks no other thread, unless {@link LogKV#transact} gives it priority after repeated
  * conflicts. The commit validates its reads, and throws {@link LogKVException.Conflict} if another
  * write has changed them. Validation covers every key that was read, including absent keys, and the
- * ranges that its cursors have traversed, including the gaps between keys. It is also a conflict if
- * a value expires after it was read; in that case, even the next read throws. A write-only
- * transaction never conflicts.
+ * ranges that its cursors have traversed, including the gaps between keys. A transaction that only
+ * reads, or only writes, never conflicts.
+ *
+ * <p>Stored values are visible if they had not expired when the transaction began. For a
+ * transaction that writes, it is a {@linkplain LogKVException.Conflict#isExpiry conflict} if a
+ * value that it read expires before the commit. Once it has written, even its next read throws.
  *
  * <p>{@link LogKV#transact} begins and commits a transaction, and retries it after a conflict. With
  * {@link LogKV#begin}, the caller does both, and must close the transaction. Until then, the disk
@@ -155,8 +158,8 @@ public interface Transaction extends Batch, AutoCloseable {
     /**
      * Commits all writes atomically, with the store's default durability, and ends the transaction.
      *
-     * @throws LogKVException.Conflict if another write has changed data that this transaction read;
-     *     nothing was written
+     * @throws LogKVException.Conflict if another write has changed data that this transaction read,
+     *     or that data has expired; nothing was written
      * @throws IllegalStateException if called from the body of {@link LogKV#transact}, which
      *     commits automatically
      */

@@ -6,6 +6,7 @@ import dev.logkv.Transaction;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.write.PendingWrite;
+import dev.logkv.engine.write.PriorityAccess;
 import dev.logkv.testkit.QueuedWrite;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,6 +36,11 @@ public final class StoreAccess {
                         .parts()
                         .groupCommit()
                         .submit(((StoreTransaction) transaction).finish()));
+    }
+
+    /** Returns whether the calling thread's transaction has priority over other writers. */
+    public static boolean hasPriority(LogKV db) {
+        return PriorityAccess.hasPriority(((Store) db).parts().starvationGuard());
     }
 
     /** Returns a hold at the current start of the log, without writing its file. */

@@ -223,7 +223,7 @@ class StoreTransactionTest {
     }
 
     @Test
-    void commit_valueHasExpired_isAConflictForReadersToo() {
+    void commit_valueHasExpired_isAConflictForWritersOnly() {
         db.put(bytes("t"), bytes("1"), Duration.ofSeconds(1));
         Transaction reading = db.begin();
         assertThat(text(reading.get(bytes("t")))).isEqualTo("1");
@@ -236,9 +236,8 @@ class StoreTransactionTest {
         passing.get(bytes("t"));
         passing.commit();
         clock.advance(1_000);
-        assertThatExceptionOfType(LogKVException.Conflict.class)
-                .isThrownBy(() -> reading.get(bytes("a")));
-        assertThatExceptionOfType(LogKVException.Conflict.class).isThrownBy(reading::commit);
+        assertThat(text(reading.get(bytes("t")))).isEqualTo("1");
+        reading.commit();
         assertThatExceptionOfType(LogKVException.Conflict.class).isThrownBy(scanning::commit);
         other.commit();
         assertThat(db.get(bytes("x"))).isNull();
@@ -252,8 +251,7 @@ class StoreTransactionTest {
         db.put(bytes("t"), bytes("new"), Duration.ofHours(1));
         clock.advance(1_500);
         db.compact();
-        assertThatExceptionOfType(LogKVException.Conflict.class)
-                .isThrownBy(() -> reading.get(bytes("t")));
+        assertThat(text(reading.get(bytes("t")))).isEqualTo("old");
         reading.close();
         assertThat(text(db.transact(transaction -> transaction.get(bytes("t"))))).isEqualTo("new");
     }
@@ -264,6 +262,7 @@ class StoreTransactionTest {
         db.put(bytes("u"), bytes("1"));
         try (Transaction transaction = db.begin();
                 Cursor cursor = transaction.scan(Range.from(bytes("t")))) {
+            transaction.delete(bytes("a"));
             clock.advance(1_000);
             for (int i = 0; i < 2; i++) {
                 assertThatExceptionOfType(LogKVException.Conflict.class).isThrownBy(cursor::next);
@@ -281,6 +280,7 @@ class StoreTransactionTest {
                         transaction -> {
                             runs.incrementAndGet();
                             String first = text(transaction.get(bytes("t")));
+                            transaction.delete(bytes("c"));
                             clock.advance(1_000);
                             try {
                                 transaction.get(bytes("a"));

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * A reference model of optimistic transactions, with integer keys and values. It predicts each read
  * and each commit outcome.
  *
- * <p>A transaction conflicts if a value that it read has expired, or if it has writes and a key or
- * range that it read from the store was changed after it began. The prediction is exact except in
- * one case: if an absent key was put and then removed again, either outcome is allowed.
+ * <p>A transaction with writes conflicts if a value that it read has expired, or if a key or range
+ * that it read from the store was changed after it began. The prediction is exact except in one
+ * case: if an absent key was put and then removed again, either outcome is allowed.
  */
 final class TransactionModel {
 
@@ -129,11 +129,11 @@ final class TransactionModel {
         }
 
         /**
-         * Returns whether a value that was read has expired, in which case the transaction must
-         * conflict.
+         * Returns whether there are writes and a value that was read has expired, in which case the
+         * transaction must conflict.
          */
         boolean isOutdated(long nowMillis) {
-            return expiryMillis <= nowMillis;
+            return !writes.isEmpty() && expiryMillis <= nowMillis;
         }
 
         /** Stored values expire relative to the transaction's start, own writes relative to now. */

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * until the commit has been validated, because only then do tables keep the versions that reveal a
  * conflict.
  *
- * <p>Expiry is evaluated at the transaction's start time. The transaction fails with a conflict as
- * soon as a value that it has read expires. All its reads up to the commit are therefore consistent
- * with one point in time.
+ * <p>Expiry is evaluated at the transaction's start time. A transaction without writes is
+ * serialized there, and always commits. One with writes is serialized at its commit, so it fails
+ * with a conflict as soon as a value that it has read expires.
  *
  * <p>Thread-safe. After {@link #end}, only the thread that ended it changes its reads and writes,
  * so the commit uses them without the lock.
@@ -252,9 +252,13 @@ final class StoreTransaction implements Transaction {
         cursors.remove(cursor);
     }
 
-    /** Fails with a conflict if a value that this transaction has read has expired. */
+    /**
+     * Fails with a conflict if this transaction has writes, and a value that it read has expired.
+     */
     private void checkNotExpired() {
-        if (reads.expiryMillis() != Operation.NEVER && reads.expiryMillis() <= clock.millis()) {
+        if (reads.expiryMillis() != Operation.NEVER
+                && batch.count() > 0
+                && reads.expiryMillis() <= clock.millis()) {
             conflict = Commit.expired();
             throw conflict;
         }
@@ -391,7 +395,6 @@ final class StoreTransaction implements Transaction {
             Commit commit = finish();
             if (commit.operations() == 0) {
                 parts.health().checkOpen();
-                Commit.checkNotExpired(reads, clock);
                 return;
             }
             commit.checkAhead();

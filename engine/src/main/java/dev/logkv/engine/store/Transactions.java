@@ -7,6 +7,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.store.TransactionScope.CallbackKind;
+import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs transaction bodies, and retries them on conflict. The first attempts run back to back,
  * because the conflicting writer has already finished; later ones use exponential backoff. After
- * {@value #ATTEMPTS} failed attempts, {@link StarvationGuard} gives the transaction priority.
+ * {@value #ATTEMPTS} failed attempts, {@link StarvationGuard} gives the transaction priority, once
+ * it loses to another write. Priority does not help against expiry, and would stall writers.
  */
 final class Transactions {
 
@@ -25,6 +27,9 @@ final class Transactions {
 
     /** The first backoff pause; it doubles with each attempt. */
     private static final long PAUSE_NANOS = 20_000;
+
+    /** How long a transaction that loses to expiry is retried after {@link #ATTEMPTS}. */
+    private static final long EXPIRY_RETRY_MILLIS = 100;
 
     /** A {@link Transaction.Body} that may use the internal methods of its transaction. */
     private interface Attempt<T extends @Nullable Object, X extends Exception> {
@@ -58,24 +63,39 @@ final class Transactions {
     private <T extends @Nullable Object, X extends Exception> T run(
             CallbackKind callback, Attempt<T, X> body, Durability durability) throws X {
         parts.transacting().check();
-        for (int attempt = 1; ; attempt++) {
+        Scheduler scheduler = parts.environment().scheduler();
+        Conflicts conflicts = new Conflicts();
+        long endMillis = Long.MAX_VALUE;
+        while (true) {
             StoreTransaction transaction = new StoreTransaction(parts, false);
             try {
                 return runOnce(callback, body, transaction, durability);
             } catch (LogKVException.Conflict e) {
                 checkOwn(e, transaction);
+                conflicts.add(e);
             }
-            if (attempt == ATTEMPTS) {
-                return runWithPriority(callback, body, durability, transaction.reads());
+            if (conflicts.count() >= ATTEMPTS) {
+                if (!conflicts.isLastExpiry()) {
+                    return runWithPriority(
+                            callback, body, durability, transaction.reads(), conflicts);
+                }
+                if (scheduler.millis() >= endMillis) {
+                    throw conflicts.summary();
+                }
+                endMillis = Math.min(endMillis, scheduler.millis() + EXPIRY_RETRY_MILLIS);
             }
-            if (attempt >= AT_ONCE) {
-                parts.environment().scheduler().pause(PAUSE_NANOS << (attempt - AT_ONCE));
+            if (conflicts.count() >= AT_ONCE) {
+                scheduler.pause(PAUSE_NANOS << (Math.min(conflicts.count(), ATTEMPTS) - AT_ONCE));
             }
         }
     }
 
     private <T extends @Nullable Object, X extends Exception> T runWithPriority(
-            CallbackKind callback, Attempt<T, X> body, Durability durability, ReadSet reads)
+            CallbackKind callback,
+            Attempt<T, X> body,
+            Durability durability,
+            ReadSet reads,
+            Conflicts conflicts)
             throws X {
         try (StarvationGuard.Turn turn = parts.starvationGuard().begin(reads)) {
             while (true) {
@@ -84,11 +104,9 @@ final class Transactions {
                     return runOnce(callback, body, transaction, durability);
                 } catch (LogKVException.Conflict e) {
                     checkOwn(e, transaction);
+                    conflicts.add(e);
                     if (turn.isOver()) {
-                        throw new LogKVException.Conflict(
-                                "the transaction conflicted with concurrent writes in"
-                                        + " every attempt: make it shorter, or write less often"
-                                        + " to the keys that it reads");
+                        throw conflicts.summary();
                     }
                 }
                 turn.announce(transaction.reads());

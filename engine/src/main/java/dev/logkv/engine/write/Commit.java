@@ -71,7 +71,9 @@ public final class Commit implements Mutation {
     public void check() {
         batch.check();
         checkUpTo(state.visibleSequence());
-        checkNotExpired(reads, clock);
+        if (reads.expiryMillis() <= clock.millis()) {
+            throw expired();
+        }
     }
 
     private void checkUpTo(long visible) {
@@ -81,21 +83,10 @@ public final class Commit implements Mutation {
         checkedTo = visible;
     }
 
-    /**
-     * Checks that no value in the read set has expired.
-     *
-     * @throws LogKVException.Conflict if one has expired
-     */
-    public static void checkNotExpired(ReadSet reads, InstantSource clock) {
-        if (reads.expiryMillis() <= clock.millis()) {
-            throw expired();
-        }
-    }
-
     /** Returns the exception for a transaction that read a value which has since expired. */
     public static LogKVException.Conflict expired() {
         return new LogKVException.Conflict(
-                "a value that this transaction read has expired: run the transaction again");
+                "a value that this transaction read has expired: run the transaction again", true);
     }
 
     static LogKVException.Conflict conflict() {
