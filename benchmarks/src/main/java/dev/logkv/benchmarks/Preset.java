@@ -43,7 +43,7 @@ record Preset(String name, String description, Map<String, String> defaults) {
             of(
                     "compare",
                     "This checkout beside other builds: compare COMMIT... [OPTIONS]. Takes minutes.",
-                    "--engines logkv --rounds 3 --operations 2000000 --warm-up 1 --sustained 15"
+                    "--engines logkv --rounds 2 --operations 2000000 --warm-up 1 --sustained 15"
                             + " --rest 0 --compacted true --costs true --workloads "
                             + "fillrandom,readrandom,readseq,seek+50,overwrite,ycsb-a,ycsb-b,sustained");
 
