@@ -48,6 +48,8 @@ public final class ServerOptions {
     private final @Nullable Tls tls;
     private final boolean sync;
     private final @Nullable Compression compression;
+    private final boolean verifyReads;
+    private final long scrubBytesPerSecond;
     private final @Nullable String password;
     private final @Nullable Path aclFile;
     private final @Nullable Login joinLogin;
@@ -68,6 +70,8 @@ public final class ServerOptions {
         tls = builder.tls;
         sync = builder.sync;
         compression = builder.compression;
+        verifyReads = builder.verifyReads;
+        scrubBytesPerSecond = builder.scrubBytesPerSecond;
         password = builder.password;
         aclFile = builder.aclFile;
         joinLogin = builder.joinLogin;
@@ -99,6 +103,8 @@ public final class ServerOptions {
         tls = other.tls;
         sync = other.sync;
         compression = other.compression;
+        verifyReads = other.verifyReads;
+        scrubBytesPerSecond = other.scrubBytesPerSecond;
         password = other.password;
         aclFile = other.aclFile;
         joinLogin = other.joinLogin;
@@ -142,12 +148,15 @@ public final class ServerOptions {
     /**
      * Returns new options for a store that suit this server: memtables take at most half as much
      * memory as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds. They have
-     * the {@linkplain Builder#compression compression}, if one was set.
+     * the {@linkplain Builder#compression compression}, if one was set, and the settings for
+     * {@linkplain Builder#verifyReads verification} and the scrub.
      */
     public Options.Builder storeOptions() {
         return Options.builder()
                 .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
                 .compression(Objects.requireNonNullElse(compression, Compression.NONE))
+                .verifyReads(verifyReads)
+                .scrubBytesPerSecond(scrubBytesPerSecond)
                 .stallTimeout(STALL_TIMEOUT);
     }
 
@@ -233,6 +242,8 @@ public final class ServerOptions {
         private @Nullable Tls tls;
         private boolean sync;
         private @Nullable Compression compression;
+        private boolean verifyReads = true;
+        private long scrubBytesPerSecond = Options.defaults().scrubBytesPerSecond();
         private @Nullable String password;
         private @Nullable Path aclFile;
         private @Nullable Login joinLogin;
@@ -394,6 +405,24 @@ public final class ServerOptions {
          */
         public Builder compression(Compression compression) {
             this.compression = Objects.requireNonNull(compression);
+            return this;
+        }
+
+        /**
+         * Sets {@link Options.Builder#verifyReads} for the stores that the server opens; true by
+         * default. Without it, a command such as {@code APPEND} can store a corrupt value again.
+         */
+        public Builder verifyReads(boolean enabled) {
+            verifyReads = enabled;
+            return this;
+        }
+
+        /**
+         * Sets {@link Options.Builder#scrubBytesPerSecond} for each store that the server opens.
+         */
+        public Builder scrubBytesPerSecond(long bytes) {
+            scrubBytesPerSecond =
+                    Options.builder().scrubBytesPerSecond(bytes).build().scrubBytesPerSecond();
             return this;
         }
 

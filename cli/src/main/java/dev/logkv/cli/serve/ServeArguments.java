@@ -1,6 +1,7 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.cli.option.CompressionArgument;
+import dev.logkv.cli.option.SizeConverter;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,21 @@ final class ServeArguments {
     boolean sync;
 
     @Mixin CompressionArgument compression = new CompressionArgument();
+
+    @Option(
+            names = "--verify-reads",
+            negatable = true,
+            description =
+                    "Verify checksums on every read, which is the default. Otherwise each part of a file is verified only on its first read.")
+    @Nullable Boolean verifyReads;
+
+    @Option(
+            names = "--scrub-rate",
+            paramLabel = "SIZE",
+            converter = SizeConverter.class,
+            description =
+                    "Bytes per second that the background scrub verifies in each store; 0 turns it off. Default: 1 MiB.")
+    @Nullable Long scrubBytesPerSecond;
 
     @Option(
             names = "--password-file",

@@ -53,6 +53,12 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         ServerOptions.Builder options =
                 ServerOptions.builder().sync(given.sync).clientsMax(clientsMax);
         given.compression.given().ifPresent(options::compression);
+        if (given.verifyReads != null) {
+            options.verifyReads(given.verifyReads);
+        }
+        if (given.scrubBytesPerSecond != null) {
+            options.scrubBytesPerSecond(given.scrubBytesPerSecond);
+        }
         if (bind != null) {
             options.bind(bind);
         }

@@ -3,6 +3,7 @@ package dev.logkv.cli.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.Options;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Streams;
@@ -33,6 +34,22 @@ class ServerSettingsTest {
                     OutputStream.nullOutputStream());
 
     @TempDir Path temp;
+
+    @Test
+    void verification_flags_reachTheStoreOptions() throws IOException {
+        Options defaults = settings().options().storeOptions().build();
+        Options off =
+                settings("--no-verify-reads", "--scrub-rate", "0").options().storeOptions().build();
+        Options on =
+                settings("--verify-reads", "--scrub-rate", "8M").options().storeOptions().build();
+
+        assertThat(List.of(defaults, off, on))
+                .map(Options::verifyReads)
+                .containsExactly(true, false, true);
+        assertThat(List.of(defaults, off, on))
+                .map(Options::scrubBytesPerSecond)
+                .containsExactly(1L << 20, 0L, 8L << 20);
+    }
 
     @Test
     void passwordFile_asEditorsSaveIt_givesThePassword() throws IOException {

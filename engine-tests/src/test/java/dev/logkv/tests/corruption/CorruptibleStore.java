@@ -103,6 +103,11 @@ final class CorruptibleStore implements AutoCloseable {
 
     /** Flips bits of one byte. */
     void flip(String name, long offset, int bits) throws IOException {
+        flip(fs, name, offset, bits);
+    }
+
+    static void flip(SimulatedFileSystem fs, String name, long offset, int bits)
+            throws IOException {
         try (Directory directory = fs.openDirectory(SimulatedStore.PATH);
                 StoreFile file = directory.open(name)) {
             byte[] one = new byte[1];

@@ -14,7 +14,7 @@ public final class PieceSums {
     public static final long CHANGED = -1;
 
     /** The sums take 1/64 of the range, and a piece takes a few cache lines to verify. */
-    private static final int PIECE_BYTES = 256;
+    public static final int PIECE_BYTES = 256;
 
     private final MemorySegment bytes;
     private final long from;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * has {@link PieceSums}, so reading one operation of a large batch does not cost the whole batch.
  * Thread-safe; a race only reads a record twice.
  */
-final class RecordVerifier implements LogVerifier {
+public final class RecordVerifier implements LogVerifier {
 
     /** The least length of a long record, and the distance between the entries of the directory. */
     private static final int LONG_BYTES = 1 << 10;
@@ -36,6 +36,42 @@ final class RecordVerifier implements LogVerifier {
         this.bytes = bytes;
         this.header = header;
         this.seed = header.seed();
+    }
+
+    /**
+     * Verifies the checksums of all records of a sealed segment. Unlike a {@link RecordScanner}, it
+     * does not decode them.
+     *
+     * @throws LogKVException.Corruption if one does not match
+     */
+    public static void verifyAll(Segment segment) {
+        MemorySegment bytes = segment.bytes();
+        long seed = segment.header().seed();
+        long end = segment.usedBytes();
+        byte[] buffer = new byte[StoredChecksum.PIECE_BYTES];
+        long record = SegmentHeader.BYTES;
+        while (record < end) {
+            int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
+            int length = bytes.get(Layouts.U32, record + RecordFormat.LENGTH);
+            if (length < RecordFormat.HEADER_BYTES || length > end - record) {
+                MappedReads.settle();
+                throw new LogKVException.Corruption(
+                        segment.name(),
+                        record,
+                        "invalid record length " + Integer.toUnsignedString(length));
+            }
+            int crc =
+                    StoredChecksum.of(
+                            bytes,
+                            record + RecordFormat.LENGTH,
+                            length - RecordFormat.LENGTH,
+                            buffer);
+            int actual = RecordEncoder.checksum(crc, seed, record);
+            if (actual != stored) {
+                throw StoredChecksum.mismatch(segment.name(), record, "record", stored, actual);
+            }
+            record += length;
+        }
     }
 
     @Override

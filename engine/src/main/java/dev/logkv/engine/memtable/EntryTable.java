@@ -1,9 +1,12 @@
 package dev.logkv.engine.memtable;
 
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.ReadSink;
+import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a memtable's entry numbers to operations in the log, for one reader. Not thread-safe.
@@ -18,11 +21,19 @@ final class EntryTable {
      */
     static final int BATCH = 16;
 
+    /** A longer operation is verified in place. */
+    private static final int COPIED_BYTES_MAX = 64 << 10;
+
+    private final @Nullable LogVerifier verifier;
     private final MemorySegment log;
     private final MemorySegment entries;
     private final Operation probe = new Operation();
 
-    EntryTable(MemorySegment log, MemorySegment entries) {
+    /**
+     * @param verifier verifies each operation that is read; null to trust the log
+     */
+    EntryTable(MemorySegment log, MemorySegment entries, @Nullable LogVerifier verifier) {
+        this.verifier = verifier;
         this.log = log;
         this.entries = entries;
     }
@@ -31,9 +42,35 @@ final class EntryTable {
         return log;
     }
 
-    /** Positions {@code view} at the operation of an entry, and returns it. */
+    /** Positions {@code view} at the operation of an entry, for its key, and returns it. */
     Operation read(int number, Operation view) {
-        return view.at(log, MemtableLayout.offsetOf(MemtableLayout.get(entries, number)));
+        verify(number, false);
+        return view.at(log, offsetOf(number));
+    }
+
+    /**
+     * Like {@link #read}, for a reader that may use the value much later. With a verifier, it gets
+     * a copy, which cannot change after its verification.
+     */
+    void readWithValue(int number, Operation view) {
+        verify(number, true);
+        long offset = offsetOf(number);
+        view.at(log, offset);
+        if (verifier != null && view.end() - offset <= COPIED_BYTES_MAX) {
+            byte[] copy = Bytes.copy(log, offset, (int) (view.end() - offset));
+            view.at(MemorySegment.ofArray(copy).asReadOnly(), 0);
+        }
+    }
+
+    /** Verifies an operation, if there is a verifier. */
+    void verify(int number, boolean withValue) {
+        if (verifier != null) {
+            verifier.verify(number, this::offsetOf, withValue);
+        }
+    }
+
+    private long offsetOf(int number) {
+        return MemtableLayout.offsetOf(MemtableLayout.get(entries, number));
     }
 
     /** Returns the operation of an entry, in an object that the next call reuses. */
@@ -68,6 +105,6 @@ final class EntryTable {
     }
 
     private byte firstByte(int number) {
-        return log.get(Layouts.U8, MemtableLayout.offsetOf(MemtableLayout.get(entries, number)));
+        return log.get(Layouts.U8, offsetOf(number));
     }
 }

@@ -6,6 +6,7 @@ import dev.logkv.engine.codec.ReadSink;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.RangeDeletion;
@@ -167,7 +168,7 @@ public final class Memtable implements AutoCloseable {
      * @return the offset of the operation in {@link #log}, or -1 if there is none
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax) {
-        long number = findNumber(hash, bucket, key, sequenceMax);
+        long number = findNumber(hash, bucket, key, sequenceMax, null);
         return number < 0 ? -1 : offsetOfNumber(number);
     }
 
@@ -177,7 +178,13 @@ public final class Memtable implements AutoCloseable {
      * @return sequence number of the operation, or -1 if there is none
      */
     public long findSequence(long hash, int bucket, byte[] key, long sequenceMax) {
-        long number = findNumber(hash, bucket, key, sequenceMax);
+        return findSequence(hash, bucket, key, sequenceMax, null);
+    }
+
+    /** Also verifies each operation before its key is compared, if there is a verifier. */
+    public long findSequence(
+            long hash, int bucket, byte[] key, long sequenceMax, @Nullable LogVerifier verifier) {
+        long number = findNumber(hash, bucket, key, sequenceMax, verifier);
         return number < 0 ? -1 : firstSequence + number;
     }
 
@@ -236,7 +243,7 @@ public final class Memtable implements AutoCloseable {
         for (int i = 0; i < here; i++) {
             sum += MemtableLayout.get(entries, found[i]);
         }
-        new EntryTable(log, entries).touch(found, 0, here);
+        new EntryTable(log, entries, null).touch(found, 0, here);
         ReadSink.take(sum);
         return kept;
     }
@@ -255,7 +262,8 @@ public final class Memtable implements AutoCloseable {
         }
     }
 
-    private long findNumber(long hash, int bucket, byte[] key, long sequenceMax) {
+    private long findNumber(
+            long hash, int bucket, byte[] key, long sequenceMax, @Nullable LogVerifier verifier) {
         long numberMax = sequenceMax - firstSequence;
         MemorySegment slots = this.slots;
         long slotCount = slots.byteSize() / MemtableLayout.SLOT_BYTES;
@@ -269,7 +277,12 @@ public final class Memtable implements AutoCloseable {
             if (MemtableLayout.tagOf(slot) == tag) {
                 long number = MemtableLayout.linkOf(slot) - 1;
                 if (number > numberMax) {
-                    number = versions.newestBefore(numberEnd(sequenceMax), (int) number, table());
+                    number =
+                            versions.newestBefore(
+                                    numberEnd(sequenceMax), (int) number, table(verifier));
+                }
+                if (verifier != null && number >= 0) {
+                    table(verifier).verify((int) number, true);
                 }
                 if (number >= 0 && Operation.isOn(log, offsetOfNumber(number), bucket, key)) {
                     return number;
@@ -289,18 +302,26 @@ public final class Memtable implements AutoCloseable {
      * @param sequenceMax the newest sequence number to see, which must be published
      */
     public @Nullable SkippingCursor scan(KeyRange range, long sequenceMax) {
+        return scan(range, sequenceMax, null);
+    }
+
+    /**
+     * Also verifies each operation that is sorted, compared or returned, if there is a verifier.
+     */
+    public @Nullable SkippingCursor scan(
+            KeyRange range, long sequenceMax, @Nullable LogVerifier verifier) {
         int numberEnd = numberEnd(sequenceMax);
-        KeyNode root = tree(range.bucket(), numberEnd);
+        KeyNode root = tree(range.bucket(), numberEnd, verifier);
         return root == null
                 ? null
-                : new TreeCursor(root, table(), versions, firstSequence, numberEnd, range);
+                : new TreeCursor(root, table(verifier), versions, firstSequence, numberEnd, range);
     }
 
     /** Estimates the entries in a key range, which is cut off at the end of its first bucket. */
-    public double estimateKeys(BucketKey from, BucketKey to) {
-        KeyNode root = tree(from.bucket(), count.getAcquire());
+    public double estimateKeys(BucketKey from, BucketKey to, @Nullable LogVerifier verifier) {
+        KeyNode root = tree(from.bucket(), count.getAcquire(), verifier);
         byte[] end = to.bucket() == from.bucket() ? to.key() : null;
-        return root == null ? 0 : KeyCount.estimate(root, from.key(), end, table());
+        return root == null ? 0 : KeyCount.estimate(root, from.key(), end, table(verifier));
     }
 
     /** Returns the greatest sequence number so far. */
@@ -315,7 +336,7 @@ public final class Memtable implements AutoCloseable {
      */
     public EntryCursor cursor(long sequenceMax) {
         int numberEnd = numberEnd(sequenceMax);
-        return new FlushCursor(table(), firstSequence, numberEnd);
+        return new FlushCursor(table(null), firstSequence, numberEnd);
     }
 
     /** Returns the number of indexed operations, counting every version of a key. */
@@ -364,13 +385,13 @@ public final class Memtable implements AutoCloseable {
         return 1 + Math.clamp(sequenceMax - firstSequence, -1, count.getAcquire() - 1);
     }
 
-    private @Nullable KeyNode tree(int bucket, int numberEnd) {
+    private @Nullable KeyNode tree(int bucket, int numberEnd, @Nullable LogVerifier verifier) {
         BucketOrder order = numberEnd == 0 ? null : orders.of(bucket);
-        return order == null ? null : order.upTo(numberEnd, this::table);
+        return order == null ? null : order.upTo(numberEnd, () -> table(verifier));
     }
 
-    private EntryTable table() {
-        return new EntryTable(log, entries);
+    private EntryTable table(@Nullable LogVerifier verifier) {
+        return new EntryTable(log, entries, verifier);
     }
 
     private long offsetOfNumber(long number) {

@@ -185,7 +185,7 @@ final class TreeCursor implements SkippingCursor {
             int visible = versions.newestBefore(numberEnd, number, entries);
             number = visible < 0 ? number : visible;
         }
-        entries.read(number, operation);
+        entries.readWithValue(number, operation);
         return true;
     }
 

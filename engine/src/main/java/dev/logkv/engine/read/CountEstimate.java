@@ -5,6 +5,7 @@ import dev.logkv.Range;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.JoinedRanges;
 import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.memtable.Memtable;
 import java.util.ArrayList;
@@ -65,8 +66,15 @@ final class CountEstimate {
     private long estimate() {
         List<RangeDeletion> deletions = new ArrayList<>();
         double entries = 0;
-        for (Memtable memtable : view.memtables) {
-            entries += uncovered(memtable.lastSequence(), deletions, memtable::estimateKeys);
+        for (int i = 0; i < view.memtables.length; i++) {
+            Memtable memtable = view.memtables[i];
+            // Later scans rely on the order that this may sort.
+            LogVerifier verifier = view.verifier(i, readPath.verifies());
+            entries +=
+                    uncovered(
+                            memtable.lastSequence(),
+                            deletions,
+                            (first, end) -> memtable.estimateKeys(first, end, verifier));
             deletions.addAll(memtable.rangeDeletions().within(from, to));
         }
         for (TableRun run : view.runs) {

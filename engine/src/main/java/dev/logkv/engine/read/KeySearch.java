@@ -26,15 +26,19 @@ final class KeySearch {
      */
     static @Nullable Operation find(
             View view, long hash, int bucket, byte[] key, long sequence, boolean verifies) {
-        for (Memtable memtable : view.memtables) {
+        for (int i = 0; i < view.memtables.length; i++) {
+            Memtable memtable = view.memtables[i];
             if (memtable.entries() == 0) {
                 continue; // its segment is new
             }
-            if (memtable.hasRangeDeletions()) {
-                long found = memtable.findSequence(hash, bucket, key, sequence);
+            if (verifies || memtable.hasRangeDeletions()) {
+                long found =
+                        memtable.findSequence(
+                                hash, bucket, key, sequence, view.verifier(i, verifies));
                 long newerThan = Math.max(found, RangeDeletions.NOT_COVERED);
-                if (memtable.rangeDeletions().covering(bucket, key, newerThan, sequence)
-                        > newerThan) {
+                if (memtable.hasRangeDeletions()
+                        && memtable.rangeDeletions().covering(bucket, key, newerThan, sequence)
+                                > newerThan) {
                     return null;
                 }
                 if (found >= 0) {
@@ -64,7 +68,10 @@ final class KeySearch {
                         table.hasRangeDeletions()
                                 ? table.rangeDeletions().covering(bucket, key, sequence)
                                 : RangeDeletions.NOT_COVERED;
-                long entry = verifies ? Table.UNKNOWN : table.locate(hash, bucket, key, sequence);
+                long entry =
+                        verifies
+                                ? table.locateVerified(hash, bucket, key, sequence)
+                                : table.locate(hash, bucket, key, sequence);
                 if (entry != Table.ABSENT) {
                     Operation found = new Operation();
                     boolean isLast = run == runs[runs.length - 1];

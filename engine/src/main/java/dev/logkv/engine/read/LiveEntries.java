@@ -8,6 +8,9 @@ import dev.logkv.engine.entry.MergingCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.SkippingCursor;
+import dev.logkv.engine.table.DeferredValue;
+import dev.logkv.engine.table.Table;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,10 @@ final class LiveEntries {
     private final boolean needsSequences;
 
     private final Operation current = new Operation();
+
+    /** The stored form of the current entry, once its deferred value has been read. */
+    private @Nullable Operation stored;
+
     private boolean isStarted;
 
     /** Whether the merge is at an operation, and whether that is past the current key. */
@@ -135,6 +142,20 @@ final class LiveEntries {
         return current;
     }
 
+    /** Returns the current entry with its value or value pointer, never a {@link DeferredValue}. */
+    Operation currentWithValue() {
+        if (!DeferredValue.isIn(current)) {
+            return current;
+        }
+        Operation known = stored;
+        if (known == null) {
+            Table table = Objects.requireNonNull(view.table(DeferredValue.tableOf(current)));
+            known = DeferredValue.read(table, current, verifies);
+            stored = known;
+        }
+        return known;
+    }
+
     /** Makes {@link #next} return false once the scan has stepped over this many dead keys. */
     void giveUpAfter(long deadKeys) {
         deadKeysLeft = deadKeys;
@@ -145,6 +166,7 @@ final class LiveEntries {
     }
 
     boolean next() {
+        stored = null;
         if (isStarted) {
             passKey();
         } else {

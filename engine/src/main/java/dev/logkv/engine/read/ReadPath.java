@@ -118,6 +118,10 @@ public final class ReadPath {
         }
     }
 
+    boolean verifies() {
+        return verifies;
+    }
+
     public void checkOpen() {
         health.checkOpen();
     }
@@ -396,7 +400,7 @@ public final class ReadPath {
             for (int i = 0; i < count; i++) {
                 int source = i;
                 if (i < memtables) {
-                    sources[i] = view.memtables[i].scan(keys, visible);
+                    sources[i] = view.memtables[i].scan(keys, visible, view.verifier(i, verifies));
                 } else if (view.runs[i - memtables].sequenceMin() <= visible) {
                     sources[i] =
                             new TableRunCursor(

@@ -54,6 +54,9 @@ public final class StoreCursor implements Cursor {
     /** Whether the caller has a slice of the current entry. */
     private boolean isLent;
 
+    /** The operation whose value the caller has a slice of, or null. */
+    private @Nullable Operation lentValue;
+
     /**
      * The failure of an earlier move, which every later move rethrows. The positions of the sources
      * are undefined after it, so continuing could omit entries.
@@ -167,8 +170,7 @@ public final class StoreCursor implements Cursor {
     public byte[] value() {
         int stamp = guard.beginRead();
         try {
-            Operation entry = entry();
-            byte[] value = values.copyOfValue(entry, false);
+            byte[] value = values.copyOfValue(entryWithValue(), false);
             MappedReads.settle();
             values.checkNotRecycled();
             return value;
@@ -206,8 +208,10 @@ public final class StoreCursor implements Cursor {
     public MemorySegment valueSegment() {
         int stamp = guard.beginRead();
         try {
-            Operation entry = entry();
-            return lend(values.value(entry, false));
+            Operation entry = entryWithValue();
+            MemorySegment value = lend(values.value(entry, false));
+            lentValue = entry;
+            return value;
         } catch (RuntimeException | Error e) {
             throw explain(e);
         } finally {
@@ -224,8 +228,14 @@ public final class StoreCursor implements Cursor {
     /** In a read-only store, the writer can overwrite a slice while the caller uses it. */
     private void checkLent() {
         if (isLent) {
+            Operation lent = lentValue;
             isLent = false;
-            values.checkNotRecycled(current);
+            lentValue = null;
+            if (lent == null) {
+                values.checkNotRecycled();
+            } else {
+                values.checkNotRecycled(lent);
+            }
         }
     }
 
@@ -253,6 +263,11 @@ public final class StoreCursor implements Cursor {
             throw notAtEntry();
         }
         return current;
+    }
+
+    private Operation entryWithValue() {
+        entry();
+        return entries.currentWithValue();
     }
 
     /** Discards the outcome of a read during which another thread moved or closed this cursor. */

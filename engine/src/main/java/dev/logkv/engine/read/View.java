@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.values.ValueSegment;
@@ -190,6 +191,11 @@ public final class View {
     /** Returns how much of the memory budget is in use, in bytes. */
     public long memoryBytes() {
         return Arrays.stream(memtables).mapToLong(Memtable::memoryBytes).sum() + hints.bytes();
+    }
+
+    /** Returns the verifier of a memtable's log, or null if the reader does not verify. */
+    @Nullable LogVerifier verifier(int memtable, boolean verifies) {
+        return verifies ? segments[memtable].verifier() : null;
     }
 
     boolean hasRangeDeletions() {

@@ -63,6 +63,17 @@ final class BlockCursor {
         enter(block, contents.blocks().readForScan(block));
     }
 
+    /** Moves to the {@linkplain LargeEntries stub} of a block. */
+    void enterStub(int block) {
+        bytes = contents.largeEntries().stub(block);
+        start = 0;
+        offsets = bytes.byteSize() - EntryLayout.OFFSET_BYTES;
+        entries = 1;
+        next = 0;
+        low = 0;
+        high = 1;
+    }
+
     private void verifyIfScarce(int block) {
         if (contents.isMemoryScarce()) {
             contents.blocks().verifyTrusted(block);

@@ -89,8 +89,23 @@ final class BlockLookup {
      *     or {@link #OTHER_KEY} if there are none
      */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        index.verifyEntry(block);
+        LargeEntries large = contents.largeEntries();
+        if (!large.contains(block)) {
+            return searchStored(block, bucket, key, sequenceMax, view);
+        }
+        if (large.excludes(block, bucket, key)) {
+            return OTHER_KEY;
+        }
+        long found = searchStored(block, bucket, key, sequenceMax, view);
+        if (found == OTHER_KEY) {
+            large.stub(block); // spares the next lookup that is led here
+        }
+        return found;
+    }
+
+    private long searchStored(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
         if (contents.isMemoryScarce()) {
-            index.verifyEntry(block);
             contents.loadBlock(block);
         }
         if (contents.blocks().isPacked(block)) {

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * heap, so it stays readable as long as a reader refers to it.
  *
  * <p>The blocks of {@linkplain TableContents#verifying verifying contents} are checksummed for each
- * read, whether compressed or not.
+ * read, whether compressed or not. The caller verifies a block's {@linkplain BlockIndex#verifyEntry
+ * entry in the index}.
  */
 final class Blocks {
     private static final byte UNTOUCHED = 0;
@@ -89,11 +90,7 @@ final class Blocks {
      * it gets a copy, which cannot change after its verification.
      */
     MemorySegment readForScan(int block) {
-        if (!verifiesAlways) {
-            return read(block);
-        }
-        index.verifyEntry(block);
-        if (isCompressed(block) || index.storedBytes(block) > COPIED_BYTES_MAX) {
+        if (!verifiesAlways || isCompressed(block) || index.storedBytes(block) > COPIED_BYTES_MAX) {
             return read(block);
         }
         touch(block);
@@ -111,7 +108,6 @@ final class Blocks {
 
     /** Returns whether {@link #search} can read a block. */
     boolean isPacked(int block) {
-        index.verifyEntry(block);
         return arePacked && isCompressed(block);
     }
 
@@ -151,7 +147,6 @@ final class Blocks {
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkAgain(int block) {
-        index.verifyEntry(block);
         boolean wasVerified = states[block] == VERIFIED;
         touch(block);
         boolean isJustVerified = !wasVerified && states[block] == VERIFIED;
@@ -197,6 +192,24 @@ final class Blocks {
             throw malformed(block, e);
         } finally {
             ScratchArrays.give(scratch);
+        }
+    }
+
+    /** Returns the first entry of a block. A packed block is decompressed only up to its key. */
+    LargeEntries.Head head(int block) {
+        if (!isPacked(block)) {
+            MemorySegment bytes = read(block);
+            Operation first = new Operation();
+            return new LargeEntries.Head(
+                    EntryLayout.read(bytes, start(block, bytes), first), first);
+        }
+        touch(block);
+        BlockCompressor algorithm = compressorOf(block);
+        byte[] stored = stored(block);
+        try {
+            return new PackedBlock(stored, algorithm, new byte[0]).head();
+        } catch (RuntimeException e) {
+            throw malformed(block, e);
         }
     }
 

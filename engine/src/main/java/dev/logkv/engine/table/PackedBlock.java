@@ -150,6 +150,18 @@ final class PackedBlock {
         view.at(operation, 0);
     }
 
+    /** Returns the first entry, without its value. */
+    LargeEntries.Head head() {
+        require(next());
+        byte[] copy = new byte[headerEnd - header + keyBytes];
+        append(suffix, suffixEnd, copy, append(header, headerEnd, copy, 0));
+        MemorySegment operation = MemorySegment.ofArray(copy);
+        long end = (long) copy.length + valueEnd - value;
+        require(Operation.tabledEndChecked(operation, 0, end) == end); // reads only the header
+        Operation first = new Operation().at(operation, 0);
+        return new LargeEntries.Head(sequence, first);
+    }
+
     /** Decompresses the packed bytes up to an index, or all that there are. */
     private void need(int end) {
         if (end > available && available < valuesEnd) {

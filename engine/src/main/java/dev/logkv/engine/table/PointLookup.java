@@ -21,6 +21,11 @@ final class PointLookup {
     /** The limit of {@link #absences}, in both directions. */
     private static final int ABSENCES_MAX = 64;
 
+    /**
+     * A table that got no memory for its {@link VerifiedLookup} asks again after this many lookups.
+     */
+    private static final int SHORTCUT_RETRY_LOOKUPS = 1 << 14;
+
     private final TableContents contents;
     private final MemorySegment file;
     private final Locator locator;
@@ -46,6 +51,11 @@ final class PointLookup {
 
     /** Created on first use; racing threads may each create it. */
     private volatile @Nullable PointLookup verifying;
+
+    private volatile @Nullable VerifiedLookup shortcut;
+
+    /** The number of verified lookups that had no {@link #shortcut}. Races may lose updates. */
+    private int withoutShortcut;
 
     /**
      * @param mayBypassLocator whether to fall back to the index where the locator is corrupt
@@ -78,6 +88,19 @@ final class PointLookup {
             verifying = known;
         }
         return known;
+    }
+
+    /** See {@link Table#locateVerified}. */
+    long locateVerified(long hash, int bucket, byte[] key, long sequenceMax) {
+        if (!isDirect || locator.lines() == 0 || contents.isMemoryScarce()) {
+            return Table.UNKNOWN;
+        }
+        VerifiedLookup known = shortcut;
+        if (known == null && withoutShortcut++ % SHORTCUT_RETRY_LOOKUPS == 0) {
+            known = VerifiedLookup.of(contents.verifying(), footer);
+            shortcut = known;
+        }
+        return known == null ? Table.UNKNOWN : known.locate(hash, bucket, key, sequenceMax);
     }
 
     /**

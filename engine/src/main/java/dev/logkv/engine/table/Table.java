@@ -229,6 +229,11 @@ public final class Table {
         return lookup().locate(hash, bucket, key, sequenceMax);
     }
 
+    /** Like {@link #locate}, as a shortcut for {@link #findVerified}. */
+    public long locateVerified(long hash, int bucket, byte[] key, long sequenceMax) {
+        return lookup().locateVerified(hash, bucket, key, sequenceMax);
+    }
+
     /**
      * Positions a view at a {@linkplain #locate located} entry, and returns its sequence number.
      */
@@ -327,17 +332,17 @@ public final class Table {
      * @param to the upper bound, exclusive, or null for none
      */
     public TableCursor cursor(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
-        return new TableCursor(contents(), from, to, reversed, null);
+        return new TableCursor(contents(), from, to, reversed, false, null);
     }
 
     /**
-     * Like {@link #cursor}, for a scan.
+     * Like {@link #cursor}, but may return a {@link DeferredValue} instead of a large value.
      *
      * @param verifies whether to verify the bytes that it uses, even if they were verified earlier
      */
     public TableCursor scan(BucketKey from, BucketKey to, boolean reversed, boolean verifies) {
         return new TableCursor(
-                verifies ? contents().verifying() : contents(), from, to, reversed, null);
+                verifies ? contents().verifying() : contents(), from, to, reversed, true, null);
     }
 
     /**
@@ -350,7 +355,7 @@ public final class Table {
      */
     public TableCursor cursorForMerge(@Nullable BucketKey from) {
         TableContents read = contents();
-        return new TableCursor(read, from, null, false, read.beginMerge());
+        return new TableCursor(read, from, null, false, false, read.beginMerge());
     }
 
     /**

@@ -32,6 +32,7 @@ final class TableContents {
     private final BlockIndex index;
     private final Locator locator;
     private final Blocks blocks;
+    private final LargeEntries largeEntries;
     private final ColdPages coldBlocks;
 
     /** The number of searches in the fences. Races may lose updates. */
@@ -96,6 +97,7 @@ final class TableContents {
                         index.isVerifying(),
                         this::isTrusted,
                         coldBlocks);
+        this.largeEntries = new LargeEntries(blocks, index, TableFiles.number(name).orElse(0));
     }
 
     /**
@@ -132,6 +134,10 @@ final class TableContents {
 
     Blocks blocks() {
         return blocks;
+    }
+
+    LargeEntries largeEntries() {
+        return largeEntries;
     }
 
     /** Returns the only block that can contain a key, or -1 if the fences are inconclusive. */

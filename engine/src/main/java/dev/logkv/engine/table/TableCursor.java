@@ -19,6 +19,7 @@ public final class TableCursor implements EntryCursor {
     private final BlockIndex index;
     private final BlockCursor entries;
     private final boolean reversed;
+    private final boolean defersValues;
 
     /** The block loader if this cursor is for a compaction, otherwise null. */
     private final @Nullable ColdPages cold;
@@ -40,6 +41,7 @@ public final class TableCursor implements EntryCursor {
     private boolean entered;
 
     /**
+     * @param defersValues whether to return {@link DeferredValue}s
      * @param cold the block loader for a compaction, otherwise null
      */
     TableCursor(
@@ -47,12 +49,14 @@ public final class TableCursor implements EntryCursor {
             @Nullable BucketKey from,
             @Nullable BucketKey to,
             boolean reversed,
+            boolean defersValues,
             @Nullable ColdPages cold) {
         contents.verifyIndex();
         this.contents = contents;
         this.index = contents.index();
         this.entries = new BlockCursor(contents);
         this.reversed = reversed;
+        this.defersValues = defersValues;
         this.cold = cold;
         this.from = from;
         this.to = to;
@@ -121,12 +125,18 @@ public final class TableCursor implements EntryCursor {
     private void enter() {
         int block = block();
         index.verifyEntry(block);
-        if (cold == null) {
-            contents.loadForScan(block);
-        } else {
+        if (cold != null) {
             contents.loadForMerge(block, cold);
+            entries.enterForScan(block);
+        } else if (defersValues && contents.largeEntries().contains(block)) {
+            if (!contents.largeEntries().isCached(block)) {
+                contents.loadForScan(block);
+            }
+            entries.enterStub(block);
+        } else {
+            contents.loadForScan(block);
+            entries.enterForScan(block);
         }
-        entries.enterForScan(block);
         if (reversed && to != null) {
             entries.endAt(to);
         }

@@ -101,7 +101,7 @@ class TreeCursorTest {
     }
 
     private static double count(Memtable memtable) {
-        return memtable.estimateKeys(BucketKey.startOf(BUCKET), BucketKey.endOf(BUCKET));
+        return memtable.estimateKeys(BucketKey.startOf(BUCKET), BucketKey.endOf(BUCKET), null);
     }
 
     private static void put(TestLog log, Memtable memtable, int bucket, byte[] key) {

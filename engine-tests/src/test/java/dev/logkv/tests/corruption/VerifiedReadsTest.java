@@ -1,0 +1,277 @@
+package dev.logkv.tests.corruption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Compression;
+import dev.logkv.Cursor;
+import dev.logkv.Expiry;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Options;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
+import dev.logkv.testkit.Compressed;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Bits that flip after a first read. */
+final class VerifiedReadsTest {
+
+    private static final int KEYS = 120;
+    private static final int FLIPS = Integer.getInteger("logkv.flips", 150);
+    private static final byte[] KEY = key(1);
+    private static final byte[] COUNTER = {0, 0, 0, 0, 0x55, 0x66, 0x77, 0x44};
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final NavigableMap<Integer, byte[]> model = new TreeMap<>();
+    private int refused;
+
+    @ParameterizedTest
+    @EnumSource(Compression.class)
+    void reads_bitFlippedAfterFirstRead_areRightOrThrow(Compression compression)
+            throws IOException {
+        try (FlippableStore store =
+                new FlippableStore(Options.builder().verifyReads(true).compression(compression))) {
+            LogKV db = store.db();
+            write(db, KEYS);
+            db.compact();
+            write(db, KEYS / 2);
+            db.flush();
+            write(db, KEYS / 4);
+            readAll(db);
+            assertThat(refused).isZero();
+
+            for (Map.Entry<String, byte[]> file : store.files().entrySet()) {
+                int used = usedBytes(file.getValue());
+                for (int i = 0; i < FLIPS; i++) {
+                    // The end of a table has its locator, index and range tombstones.
+                    int offset =
+                            used - 1 - random.nextInt(i % 2 == 0 ? used : Math.min(used, 2_500));
+                    int bit = 1 << random.nextInt(Byte.SIZE);
+                    store.flip(file.getKey(), offset, bit);
+                    readAll(db);
+                    store.flip(file.getKey(), offset, bit);
+                }
+            }
+            assertThat(refused).isGreaterThan(FLIPS);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cursor_bitFlippedWhileItIsOpen_keepsItsVerifiedCopy(boolean flushed) throws IOException {
+        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(true))) {
+            putCounter(store, flushed);
+            try (Cursor cursor = store.db().scan(Range.all())) {
+                cursor.next();
+                store.flipIn(COUNTER);
+
+                assertThat(cursor.value()).isEqualTo(COUNTER);
+            }
+        }
+    }
+
+    /** The order is kept, so it must never be built from a corrupt key. */
+    @Test
+    void scan_keyFlippedBeforeTheMemtableIsSorted_throws() throws IOException {
+        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(true))) {
+            IntStream.range(0, 100).forEach(i -> store.db().put(key(i), KEY));
+            store.db().put(COUNTER, KEY);
+            store.flipIn(COUNTER);
+
+            assertThatThrownBy(() -> store.db().first())
+                    .isInstanceOf(LogKVException.Corruption.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readModifyWrite_withoutTheOption_verifies(boolean flushed) throws IOException {
+        try (FlippableStore store = new FlippableStore(Options.builder())) {
+            LogKV db = store.db();
+            putCounter(store, flushed);
+            assertThat(db.add(key(2), 0)).isZero();
+            assertThat(db.get(KEY)).isEqualTo(COUNTER);
+            store.flipIn(COUNTER);
+            byte[] corrupt = db.get(KEY);
+            Expiry later = Expiry.after(Duration.ofDays(1));
+
+            List<Runnable> updates =
+                    List.of(
+                            () -> db.add(KEY, 1),
+                            () -> db.compute(KEY, value -> value, later),
+                            () -> db.compareAndSet(KEY, corrupt, corrupt, later),
+                            () -> db.putIfAbsent(KEY, KEY),
+                            () -> db.takeFirst(Range.all()),
+                            () -> inTransaction(db, transaction -> transaction.get(db, KEY)),
+                            () ->
+                                    inTransaction(
+                                            db,
+                                            transaction ->
+                                                    entries(transaction.scan(db, Range.all()))));
+            for (Runnable update : updates) {
+                assertThatThrownBy(update::run).isInstanceOf(LogKVException.Corruption.class);
+            }
+        }
+    }
+
+    @Test
+    void compact_bitFlippedAfterFirstRead_neverStoresIt() throws IOException {
+        for (int round = 0; round < 40; round++) {
+            try (FlippableStore store = new FlippableStore(Options.builder())) {
+                LogKV db = store.db();
+                model.clear();
+                write(db, KEYS / 2);
+                db.compact();
+                readAll(db);
+                List<Map.Entry<String, byte[]>> files =
+                        store.files().entrySet().stream()
+                                .filter(file -> !file.getKey().endsWith(".log"))
+                                .toList();
+                Map.Entry<String, byte[]> file = files.get(random.nextInt(files.size()));
+                write(db, KEYS / 2);
+                int size = file.getValue().length;
+                store.flip(
+                        file.getKey(),
+                        size - 1 - random.nextInt(round % 2 == 0 ? size : Math.min(size, 500)),
+                        1 << random.nextInt(Byte.SIZE));
+
+                try {
+                    db.compact();
+                } catch (LogKVException _) {
+                    // the catalog or a lost range is in the way
+                }
+
+                inTransaction(
+                        db,
+                        transaction ->
+                                IntStream.range(0, KEYS)
+                                        .forEach(
+                                                i ->
+                                                        expect(
+                                                                model.get(i),
+                                                                () ->
+                                                                        transaction.get(
+                                                                                db, key(i)))));
+            }
+        }
+    }
+
+    private static void putCounter(FlippableStore store, boolean flushed) {
+        store.db().put(KEY, COUNTER);
+        if (flushed) {
+            store.db().flush();
+        }
+    }
+
+    private static void inTransaction(LogKV db, Consumer<Transaction> body) {
+        try (Transaction transaction = db.begin()) {
+            body.accept(transaction);
+        }
+    }
+
+    /** Writes values of all sizes, alone and in batches, and deletions of both kinds. */
+    private void write(LogKV db, int count) {
+        int first = random.nextInt(KEYS - 3);
+        db.deleteRange(Range.of(key(first), key(first + 3)));
+        model.subMap(first, first + 3).clear();
+        db.write(batch -> IntStream.range(0, count).forEach(_ -> put(batch::put)));
+        for (int i = 0; i < count / 2; i++) {
+            put(db::put);
+        }
+        int deleted = random.nextInt(KEYS);
+        db.delete(key(deleted));
+        model.remove(deleted);
+    }
+
+    private void put(BiConsumer<byte[], byte[]> target) {
+        int number = random.nextInt(KEYS);
+        int kind = random.nextInt(40);
+        int length = kind == 0 ? 9_000 : kind < 5 ? 1_100 : random.nextInt(60);
+        byte[] value = Compressed.mixedValue(random.nextLong(), length);
+        target.accept(key(number), value);
+        model.put(number, value);
+    }
+
+    private void readAll(LogKV db) {
+        for (int i = 0; i < KEYS; i++) {
+            byte[] key = key(i);
+            expect(model.get(i), () -> db.get(key));
+        }
+        int from = random.nextInt(KEYS);
+        int to = from + random.nextInt(KEYS / 2);
+        Range range = Range.of(key(from), key(to));
+        Map<Integer, byte[]> inRange = model.subMap(from, to);
+        List<byte[]> keys = inRange.keySet().stream().map(VerifiedReadsTest::key).toList();
+        expect(inRange.values().toArray(), () -> db.getAll(keys).toArray());
+        expect(entries(model), () -> entries(db.scan(Range.all())));
+        try (Snapshot snapshot = db.snapshot()) {
+            expect(model.get(from), () -> snapshot.get(key(from)));
+            expect(
+                    entries(model.subMap(from, true, to, false).descendingMap()),
+                    () -> entries(snapshot.scan(range.reversed())));
+        }
+        inTransaction(
+                db,
+                transaction ->
+                        expect(entries(inRange), () -> entries(transaction.scan(db, range))));
+    }
+
+    private void expect(@Nullable Object expected, Supplier<@Nullable Object> read) {
+        try {
+            Object actual = read.get();
+            if (!Objects.deepEquals(actual, expected)) {
+                assertThat(actual).isEqualTo(expected);
+            }
+        } catch (LogKVException.Corruption _) {
+            refused++;
+        }
+    }
+
+    private static Object[] entries(Map<Integer, byte[]> map) {
+        List<byte[]> all = new ArrayList<>();
+        map.forEach((number, value) -> all.addAll(List.of(key(number), value)));
+        return all.toArray();
+    }
+
+    private static Object[] entries(Cursor cursor) {
+        try (cursor) {
+            List<byte[]> all = new ArrayList<>();
+            while (cursor.next()) {
+                all.addAll(List.of(cursor.key(), cursor.value()));
+            }
+            return all.toArray();
+        }
+    }
+
+    private static int usedBytes(byte[] file) {
+        int used = file.length;
+        while (used > 1 && file[used - 1] == 0) {
+            used--;
+        }
+        return used;
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.entry.ValuePointer;
+import java.lang.foreign.MemorySegment;
+import java.lang.ref.SoftReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a table that have a large block to themselves, where reading that block means
+ * decompressing or checksumming all of it. A reader that only passes such an entry uses its
+ * <i>stub</i>: a block in the {@linkplain EntryLayout plain layout} whose entry has a {@link
+ * DeferredValue} instead of the value. Stubs are cached while the heap has room. Thread-safe.
+ */
+final class LargeEntries {
+
+    /** A block is large from about twice the size of a compressed one. */
+    private static final int LARGE_BYTES = 8 << 10;
+
+    private final Blocks blocks;
+    private final BlockIndex index;
+    private final long table;
+
+    /** The stubs by block. Races are benign: a stub is then read twice. */
+    private volatile SoftReference<AtomicReferenceArray<byte @Nullable []>> stubs =
+            new SoftReference<>(null);
+
+    /** The sequence number and the operation of an entry, whose value may be missing. */
+    record Head(long sequence, Operation operation) {}
+
+    LargeEntries(Blocks blocks, BlockIndex index, long table) {
+        this.blocks = blocks;
+        this.index = index;
+        this.table = table;
+    }
+
+    /** Returns whether a block consists of such an entry. */
+    boolean contains(int block) {
+        return (index.compression(block) != 0 || index.isVerifying())
+                && index.dataBytes(block) > LARGE_BYTES
+                && index.entries(block) == 1;
+    }
+
+    /** Returns whether a cached stub shows that a block does not have a key. */
+    boolean excludes(int block, int bucket, byte[] key) {
+        byte[] known = cached(block);
+        if (known == null) {
+            return false;
+        }
+        MemorySegment stub = MemorySegment.ofArray(known);
+        return !Operation.isOn(stub, EntryLayout.operation(stub, 0), bucket, key);
+    }
+
+    /** Returns whether {@link #stub} has no need to read a block. */
+    boolean isCached(int block) {
+        return cached(block) != null;
+    }
+
+    /**
+     * Returns the stub of a block.
+     *
+     * @throws dev.logkv.LogKVException.Corruption if the block is corrupt
+     */
+    MemorySegment stub(int block) {
+        byte[] stub = cached(block);
+        if (stub == null) {
+            stub = encode(blocks.head(block), block);
+            MappedReads.settle();
+            AtomicReferenceArray<byte @Nullable []> all = stubs.get();
+            if (all == null) {
+                all = new AtomicReferenceArray<>(index.blocks());
+                stubs = new SoftReference<>(all);
+            }
+            all.set(block, stub);
+        }
+        return MemorySegment.ofArray(stub).asReadOnly();
+    }
+
+    private byte @Nullable [] cached(int block) {
+        AtomicReferenceArray<byte @Nullable []> all = stubs.get();
+        return all == null ? null : all.get(block);
+    }
+
+    private byte[] encode(Head head, int block) {
+        Operation operation = head.operation();
+        boolean hasValue = OperationKind.isPut(operation.kind());
+        byte kind = hasValue ? OperationKind.separated(operation.kind()) : operation.kind();
+        int pointer =
+                Varlong.bytes(head.sequence()) + operation.headBytes(kind) + operation.keyBytes();
+        byte[] stub =
+                new byte[pointer + (hasValue ? ValuePointer.BYTES : 0) + EntryLayout.OFFSET_BYTES];
+        MemorySegment bytes = MemorySegment.ofArray(stub);
+        operation.writeHead(bytes, Varlong.write(bytes, 0, head.sequence()), kind);
+        if (hasValue) {
+            DeferredValue.write(bytes, pointer, table, block);
+        }
+        return stub;
+    }
+}
