@@ -12,6 +12,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
+import dev.logkv.build.Effort;
 import dev.logkv.testkit.Compressed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class VerifiedReadsTest {
 
     private static final int KEYS = 120;
-    private static final int FLIPS = Integer.getInteger("logkv.flips", 150);
+    private static final int FLIPS = Effort.of(100, 2_000);
     private static final byte[] KEY = key(1);
     private static final byte[] COUNTER = {0, 0, 0, 0, 0x55, 0x66, 0x77, 0x44};
 

@@ -100,7 +100,11 @@ final class PointLookup {
             known = VerifiedLookup.of(contents.verifying(), footer);
             shortcut = known;
         }
-        return known == null ? Table.UNKNOWN : known.locate(hash, bucket, key, sequenceMax);
+        try {
+            return known == null ? Table.UNKNOWN : known.locate(hash, bucket, key, sequenceMax);
+        } catch (IndexOutOfBoundsException outside) {
+            throw locator.misled("points outside the data blocks");
+        }
     }
 
     /**
