@@ -92,6 +92,7 @@ final class FailingPages {
                         .tableBytes(1 << 20)
                         .valueSeparationBytes(2_000)
                         .compression(compression)
+                        .scrubBytesPerSecond(0) // it would report the failing pages too
                         .eventListener(this::noteEvent)
                         .build();
         try (LogKV store = LogKV.open(directory, options)) {
