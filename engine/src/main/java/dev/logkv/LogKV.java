@@ -476,6 +476,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      * also frees the log's preallocated space, and converts all files to the configured {@linkplain
      * Options.Builder#compression compression}.
      *
+     * <p>It also erases: once the store is closed, none of its files contains a value that was
+     * overwritten, deleted or expired before the call, unless a snapshot, a feed or a backup's hold
+     * has kept it. The guide lists what that does not reach, such as keys and backups.
+     *
      * <p>A full compaction rewrites much of the store. Writes can continue meanwhile, but the call
      * does not wait for their data to be compacted. The store compacts automatically in the
      * background, so call this only under light load.
@@ -487,6 +491,37 @@ public interface LogKV extends Bucket, AutoCloseable {
      *     or written
      */
     void compact();
+
+    /**
+     * Like {@link #compact()}, with progress. To cancel, throw from the listener: the completed
+     * steps are kept, and the exception propagates.
+     */
+    default void compact(ProgressListener listener) {
+        compact();
+    }
+
+    /** Like {@link #compact(Bucket, Range, ProgressListener)}, without a listener. */
+    default void compact(Bucket bucket, Range range) {
+        compact(bucket, range, ProgressListener.NONE);
+    }
+
+    /**
+     * Flushes, compacts a key range of one bucket and waits for it. This reclaims the space of the
+     * range's data that was overwritten, deleted or expired before the call, unless an open
+     * snapshot can see it. It rewrites only tables that overlap the range, and those that point to
+     * a value segment of which this frees at least 5%. Unlike {@link #compact()}, it does not
+     * erase, verify, or reduce the number of sorted runs. Manual compactions run one at a time.
+     *
+     * @param bucket a bucket of this store, or the store itself for the default bucket
+     * @param range the keys; its direction and limit are ignored
+     * @param listener receives the progress. To cancel, throw from it: the completed steps are
+     *     kept, and the exception propagates
+     * @throws LogKVException if the store is read-only, the disk is full, or a file cannot be read
+     *     or written
+     */
+    default void compact(Bucket bucket, Range range, ProgressListener listener) {
+        compact(listener);
+    }
 
     /** Returns the store's current metrics. Cheap enough to call every second. */
     Stats stats();

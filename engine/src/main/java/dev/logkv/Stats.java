@@ -38,6 +38,9 @@ import java.util.Optional;
  *     corruption; {@link LogKV#compact} checks all files
  * @param refusedWrites the number of writes and bulk loads that failed because of a full disk or
  *     the {@link Options#stallTimeout}; these failures leave the store writable
+ * @param reclaimableBytes the part of {@code diskBytes} that overwritten, deleted and expired data
+ *     takes, flushed or not, unless a snapshot can see it. It is measured by sampling, about once a
+ *     second during writes, and is usually within 3% of the store's size
  */
 public record Stats(
         long sequence,
@@ -61,7 +64,58 @@ public record Stats(
         List<TaskStats> tasks,
         Optional<String> readOnlyReason,
         List<CorruptFile> corruptFiles,
-        long refusedWrites) {
+        long refusedWrites,
+        long reclaimableBytes) {
+
+    /** Creates metrics without reclaimable bytes. */
+    public Stats(
+            long sequence,
+            int buckets,
+            List<SegmentStats> segments,
+            long logBytes,
+            long diskBytes,
+            long freeBytes,
+            long entries,
+            long indexBytes,
+            long memoryBudget,
+            long unsyncedBytes,
+            long syncs,
+            long syncedWrites,
+            long rollStallMicrosMax,
+            int snapshots,
+            long oldestSnapshotAgeMillis,
+            int cursors,
+            long oldestCursorAgeMillis,
+            TreeStats tree,
+            List<TaskStats> tasks,
+            Optional<String> readOnlyReason,
+            List<CorruptFile> corruptFiles,
+            long refusedWrites) {
+        this(
+                sequence,
+                buckets,
+                segments,
+                logBytes,
+                diskBytes,
+                freeBytes,
+                entries,
+                indexBytes,
+                memoryBudget,
+                unsyncedBytes,
+                syncs,
+                syncedWrites,
+                rollStallMicrosMax,
+                snapshots,
+                oldestSnapshotAgeMillis,
+                cursors,
+                oldestCursorAgeMillis,
+                tree,
+                tasks,
+                readOnlyReason,
+                corruptFiles,
+                refusedWrites,
+                0);
+    }
 
     /** Creates metrics without corrupt files or refused writes. */
     public Stats(

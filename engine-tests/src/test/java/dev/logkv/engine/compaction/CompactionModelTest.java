@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.logkv.build.Effort;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.TableMeta;
@@ -59,11 +60,14 @@ final class CompactionModelTest {
                 flush();
                 changeMoment();
                 int steps = random.nextInt(8);
-                for (int i = 0; i < steps && step(false); i++) {
+                for (int i = 0; i < steps && step(); i++) {
                     check();
                 }
                 if (random.nextInt(10) == 0) {
                     settle(random.nextBoolean());
+                }
+                if (random.nextInt(4) == 0) {
+                    compactRange();
                 }
                 if (random.nextInt(3) == 0) {
                     deleteTwice();
@@ -124,6 +128,25 @@ final class CompactionModelTest {
             flush(List.of(writes.widened(narrow, ++sequence)));
         }
 
+        /** Compacts a key range. Without snapshots, only its live entries may remain. */
+        private void compactRange() throws IOException {
+            RangeDeletion range = writes.deletion(1);
+            KeySpan span = new KeySpan(range.from(), range.to());
+            tree.compact(
+                    ManualCompaction.of(tree.version, span), snapshots(), nowMillis, this::check);
+            if (snapshots.isEmpty()) {
+                long live =
+                        writes.places().stream()
+                                .filter(
+                                        place ->
+                                                place.compareTo(span.from()) >= 0
+                                                        && place.compareTo(span.to()) < 0)
+                                .filter(place -> tree.read(place, sequence, nowMillis) != null)
+                                .count();
+                assertEquals(live, tree.entriesIn(span), () -> "seed " + seed);
+            }
+        }
+
         private void changeMoment() {
             if (random.nextInt(3) == 0 && !snapshots.isEmpty()) {
                 snapshots.pollFirst();
@@ -132,17 +155,15 @@ final class CompactionModelTest {
         }
 
         /** Runs one compaction step; returns false if there was nothing to do. */
-        private boolean step(boolean everything) throws IOException {
+        private boolean step() throws IOException {
             PickerInput input =
-                    new PickerInput(
-                            snapshots()[0],
+                    tree.input(
+                            snapshots(),
                             nowMillis,
                             random.nextInt(4) == 0,
-                            everything ? ManualCompaction.of(tree.version) : ManualCompaction.NONE,
+                            ManualCompaction.NONE,
                             Long.MAX_VALUE,
-                            0,
-                            nowMillis % 3 * 1_000,
-                            false);
+                            nowMillis % 3 * 1_000);
             if (random.nextInt(5) == 0) {
                 cancel(input);
             }
@@ -171,8 +192,12 @@ final class CompactionModelTest {
 
         /** Runs compaction steps until there is nothing left to do. */
         private void settle(boolean everything) throws IOException {
+            if (everything) {
+                tree.compact(
+                        ManualCompaction.of(tree.version), snapshots(), nowMillis, this::check);
+            }
             int steps = 0;
-            while (step(everything)) {
+            while (step()) {
                 check();
                 assertTrue(++steps < STEPS_MAX, () -> "seed " + seed + " never ends");
             }

@@ -124,57 +124,45 @@ final class LevelTriggersTest {
     }
 
     @Test
-    void garbageBound_overwritesPileUp_requiresARoundBeforeItThrottles() throws IOException {
-        GarbageBound bound = boundOfUnit(20);
+    void garbageDebt_overwritesPileUp_beginsAfterARoundIsDue() throws IOException {
+        tree.close();
+        tree = new TreeFixture(100, 2);
+        bottomOf(300);
         List<Double> debts = new ArrayList<>();
         List<Boolean> due = new ArrayList<>();
-        for (int run = 0; run < 8; run++) {
-            flush(0, 20);
-            debts.add(bound.debt(tree.version, 0));
-            due.add(bound.isRoundDue(tree.version));
+        for (int run = 0; run < 12; run++) {
+            flush(run % 5 * 60, 60);
+            debts.add(garbageDebt());
+            due.add(tree.picker.pick(tree.version, measured()) instanceof Plan.Merge);
         }
-        assertThat(due.indexOf(true)).isEqualTo(4);
-        assertThat(debts.subList(0, 5)).containsOnly(0.0);
+        assertThat(due.indexOf(true)).isBetween(3, 5);
+        assertThat(debts.subList(0, due.indexOf(true) + 1)).containsOnly(0.0);
         assertThat(debts).isSorted().last(DOUBLE).isGreaterThan(1);
     }
 
     @Test
-    void garbageBound_lastRoundOnlyAddedKeys_allowsAnyBacklogUntilItIsReset() throws IOException {
-        GarbageBound bound = boundOfUnit(20);
-        long sealedBytes = 2 * tree.version.runs().getLast().liveBytes();
-        observeRound(bound, 0);
-        assertThat(bound.debt(tree.version, sealedBytes)).as("overwrites").isGreaterThan(1);
-        observeRound(bound, 1_000);
-        observeRound(bound, 2_000);
-        assertThat(bound.debt(tree.version, sealedBytes)).as("new keys").isZero();
-        bound.reset();
-        assertThat(bound.debt(tree.version, 4 * sealedBytes)).isGreaterThan(1);
+    void garbageDebt_onlyNewKeys_isNone() throws IOException {
+        bottomOf(100);
+        flush(100, 2_000);
+        assertThat(garbageDebt()).isZero();
     }
 
     @Test
-    void garbageBound_bulkLoad_causesNoDebt() throws IOException {
-        GarbageBound bound = boundOfUnit(20);
-        flush(0, 2_000);
-        assertThat(bound.debt(tree.version, 0)).isZero();
+    void garbageDebt_mostOfTheStoreIsDeleted_isNone() throws IOException {
+        bottomOf(2_000);
+        Source source = source(0, 1);
+        source.add(new RangeDeletion(BucketKey.startOf(0), BucketKey.endOf(0), ++sequence));
+        tree.flush(source, new long[] {sequence}, 0);
+        assertThat(garbageDebt()).isZero();
     }
 
-    /** Builds a bottom level of five units, and returns a bound whose unit is such a run. */
-    private GarbageBound boundOfUnit(int entries) throws IOException {
-        bottomOf(5 * entries);
-        flush(0, entries);
-        long unitBytes = tree.version.runs().getFirst().liveBytes();
-        observeRound(new GarbageBound(unitBytes), 0);
-        return new GarbageBound(unitBytes);
+    private double garbageDebt() {
+        return Picker.garbageDebt(tree.version, measured());
     }
 
-    /** Flushes 100 keys and compacts them into the bottom level. */
-    private void observeRound(GarbageBound bound, int from) throws IOException {
-        flush(from, 100);
-        ManualCompaction backlog = ManualCompaction.of(tree.version);
-        while (tree.version.runs().size() > 1) {
-            Version before = tree.version;
-            bound.observe(step(backlog), before, tree.version);
-        }
+    private PickerInput measured() {
+        return tree.input(
+                new long[] {sequence}, 0, false, ManualCompaction.NONE, Long.MAX_VALUE, 0);
     }
 
     /** A bulk load must not throttle writers. */
@@ -286,21 +274,22 @@ final class LevelTriggersTest {
         return tree.step(input(backlog, false), new long[] {sequence});
     }
 
+    /** Returns an input without garbage, so that only the levels decide. */
     private PickerInput input(ManualCompaction backlog, boolean idle) {
-        return new PickerInput(sequence, 0, idle, backlog, Long.MAX_VALUE, 0, 0, false);
+        Pressure pressure = new Pressure(1, idle ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
+        return new PickerInput(
+                0, Garbage.UNKNOWN, pressure, LogState.NONE, backlog, Long.MAX_VALUE, 0);
     }
 
     private Plan pickAfter(long scans) {
         return tree.picker.pick(
                 tree.version,
-                new PickerInput(
-                        sequence,
+                tree.input(
+                        new long[] {sequence},
                         0,
                         false,
                         ManualCompaction.NONE,
                         Long.MAX_VALUE,
-                        0,
-                        scans,
-                        false));
+                        scans));
     }
 }

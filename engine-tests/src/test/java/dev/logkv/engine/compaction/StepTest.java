@@ -94,7 +94,10 @@ final class StepTest {
 
             Plan first = new Plan.AwaitSpace();
             for (long free = 1_000; !(first instanceof Plan.Merge); free += 1_000) {
-                first = levels.picker.pick(levels.version, input(ManualCompaction.NONE, free));
+                first =
+                        levels.picker.pick(
+                                levels.version,
+                                levels.input(now(), 0, false, ManualCompaction.NONE, free, 0));
             }
 
             assertThat(first)
@@ -168,7 +171,7 @@ final class StepTest {
         long asked = sequence;
         ManualCompaction backlog = ManualCompaction.of(tree.version);
         int steps = 0;
-        while (!tree.picker.isSettled(tree.version, input(backlog, new long[] {sequence}))) {
+        while (!backlog.isSettled(tree.version, 0)) {
             assertThat(++steps).isLessThan(2 * STEPS_MAX);
             flush(
                     put(String.format(Locale.ROOT, "a%02d", steps % 20), 100),
@@ -177,8 +180,8 @@ final class StepTest {
             long[] snapshots = {sequence};
             Plan plan = tree.picker.pick(tree.version, input(backlog, snapshots));
             Outcome outcome = requireNonNull(tree.execute(plan, snapshots, 0, Progress.free()));
+            backlog = backlog.after(plan, tree.version, outcome);
             tree.install(outcome);
-            backlog = backlog.after(plan, outcome);
         }
         assertThat(tree.version.runs()).as("those that came later").hasSizeGreaterThan(1);
         assertThat(tree.version.runs())
@@ -237,22 +240,17 @@ final class StepTest {
 
     /** Runs compaction steps until there is nothing left to do; returns their plans. */
     private List<Plan> settle(long[] snapshots) throws IOException {
-        List<Plan> done = new ArrayList<>();
-        Plan plan = tree.step(input(ManualCompaction.of(tree.version), snapshots), snapshots);
-        while (!(plan instanceof Plan.Nothing)) {
-            done.add(plan);
-            assertThat(done).hasSizeLessThan(STEPS_MAX);
-            plan = tree.step(input(ManualCompaction.of(tree.version), snapshots), snapshots);
-        }
+        List<Plan> done = tree.compact(ManualCompaction.of(tree.version), snapshots, 0, () -> {});
+        assertThat(done).hasSizeLessThan(STEPS_MAX);
         return done;
     }
 
     private PickerInput input(ManualCompaction backlog, long freeBytes) {
-        return new PickerInput(sequence, 0, false, backlog, freeBytes, 0, 0, false);
+        return tree.input(now(), 0, false, backlog, freeBytes, 0);
     }
 
-    private static PickerInput input(ManualCompaction backlog, long[] snapshots) {
-        return new PickerInput(snapshots[0], 0, false, backlog, Long.MAX_VALUE, 0, 0, false);
+    private PickerInput input(ManualCompaction backlog, long[] snapshots) {
+        return tree.input(snapshots, 0, false, backlog, Long.MAX_VALUE, 0);
     }
 
     private long entries() {

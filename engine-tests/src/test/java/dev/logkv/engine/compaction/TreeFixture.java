@@ -2,9 +2,11 @@ package dev.logkv.engine.compaction;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
@@ -40,6 +42,7 @@ final class TreeFixture implements AutoCloseable {
     static final int TABLE_BYTES = 4 << 10;
     static final int STEP_BYTES = 2 * TABLE_BYTES;
 
+    private static final int STEPS_MAX = 500;
     private static final UUID STORE_ID = new UUID(1, 2);
     private static final TableSettings SETTINGS = new TableSettings(STORE_ID, 42, 256, null);
 
@@ -66,6 +69,8 @@ final class TreeFixture implements AutoCloseable {
                 }
             };
 
+    private final TreeTools tools;
+    private final GarbageSurvey survey = new GarbageSurvey(SETTINGS.hashSeed());
     private final Arena arena = Arena.ofShared();
     private final Map<Long, Table> tables = new HashMap<>();
     private final Map<Long, Source> contents = new HashMap<>();
@@ -77,7 +82,7 @@ final class TreeFixture implements AutoCloseable {
 
     TreeFixture(int runsPerLevel, int upperLevels, int tableBytes) {
         shape = new TreeShape(tableBytes, runsPerLevel, upperLevels, 256);
-        TreeTools tools = new TreeTools(directory, SETTINGS, VALUES, shape, () -> ++lastNumber);
+        tools = new TreeTools(directory, SETTINGS, VALUES, shape, () -> ++lastNumber);
         picker = tools.picker();
         flusher = tools.flusher();
         compactor = tools.compactor();
@@ -115,6 +120,51 @@ final class TreeFixture implements AutoCloseable {
         }
     }
 
+    /** Measures the tree, and returns the picker's input for a quiet store or one under load. */
+    PickerInput input(
+            long[] snapshots,
+            long nowMillis,
+            boolean isQuiet,
+            ManualCompaction backlog,
+            long freeBytes,
+            long scans) {
+        Garbage garbage =
+                survey.measure(
+                        new GarbageSurvey.Subject(
+                                version, this::table, List.of(), snapshots, nowMillis),
+                        0,
+                        true,
+                        Progress.free());
+        Pressure pressure =
+                new Pressure(shape.tableBytes(), isQuiet ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
+        return new PickerInput(
+                nowMillis, garbage, pressure, LogState.NONE, backlog, freeBytes, scans);
+    }
+
+    /** Runs a manual compaction until nothing is left to do, and returns its plans. */
+    List<Plan> compact(ManualCompaction scope, long[] snapshots, long nowMillis, Runnable afterStep)
+            throws IOException {
+        List<Plan> done = new ArrayList<>();
+        ManualCompaction backlog = scope;
+        while (true) {
+            Version before = version;
+            Plan plan =
+                    picker.pick(
+                            version,
+                            input(snapshots, nowMillis, false, backlog, Long.MAX_VALUE, 0));
+            Outcome outcome = execute(plan, snapshots, nowMillis, Progress.free());
+            if (outcome == null) {
+                assertTrue(backlog.isSettled(version, nowMillis));
+                return done;
+            }
+            install(outcome);
+            backlog = backlog.after(plan, before, outcome);
+            done.add(plan);
+            assertTrue(done.size() < STEPS_MAX, "the compaction never ends");
+            afterStep.run();
+        }
+    }
+
     /** Picks, runs and installs the next compaction step; returns its plan. */
     Plan step(PickerInput input, long[] snapshots) throws IOException {
         Plan plan = picker.pick(version, input);
@@ -127,7 +177,17 @@ final class TreeFixture implements AutoCloseable {
 
     @Nullable Outcome execute(Plan plan, long[] snapshots, long nowMillis, Progress progress)
             throws IOException {
-        return compactor.execute(plan, version, files, snapshots, nowMillis, progress);
+        return compactor.execute(
+                plan,
+                new StepContext(
+                        tools,
+                        version,
+                        files,
+                        snapshots,
+                        nowMillis,
+                        Long.MAX_VALUE,
+                        Map.of(),
+                        progress));
     }
 
     void install(Outcome outcome) throws IOException {
@@ -173,6 +233,22 @@ final class TreeFixture implements AutoCloseable {
             }
         }
         return Source.read(sources, place, snapshot, nowMillis);
+    }
+
+    /** Counts the operations in a key range, including tombstones and old versions. */
+    long entriesIn(KeySpan span) {
+        long count = 0;
+        for (TableMeta meta : allTables().toList()) {
+            BucketKey from = BucketKey.later(span.from(), meta.first());
+            count +=
+                    contents(meta.number()).inOrder().stream()
+                            .filter(
+                                    one ->
+                                            one.place().compareTo(from) >= 0
+                                                    && one.place().compareTo(span.to()) < 0)
+                            .count();
+        }
+        return count;
     }
 
     Stream<TableMeta> allTables() {

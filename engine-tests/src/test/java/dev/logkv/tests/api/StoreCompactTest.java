@@ -92,7 +92,9 @@ final class StoreCompactTest {
 
         newer.close();
         store.scheduler().advance(DAY_MILLIS);
-        assertThat(tableBytes()).as("the older one holds it").isEqualTo(held);
+        assertThat(tableBytes())
+                .as("only what the older one sees stays")
+                .isBetween(2 * once, held - once / 2);
         older.close();
         store.scheduler().advance(MINUTE_MILLIS);
         // Each table was rewritten separately, so there are more and smaller tables.
@@ -123,8 +125,7 @@ final class StoreCompactTest {
     @Test
     void compact_halfOfEachTableHasExpired_dropsIt() {
         long all = putSoonAndLate();
-        store.scheduler().advance(62 * MINUTE_MILLIS);
-        assertThat(tableBytes()).as("little, as far as anybody knows").isEqualTo(all);
+        store.clock().set(store.clock().millis() + 62 * MINUTE_MILLIS); // no task runs
         db.compact();
         assertThat(tableBytes()).isBetween(all / 3, all - all / 3);
     }

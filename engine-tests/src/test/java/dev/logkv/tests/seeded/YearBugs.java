@@ -12,8 +12,8 @@ final class YearBugs {
                 bug(
                         "one corrupt block stops all compaction",
                         "tree/CompactionTask.java",
-                        "if (containment.contain(cause)) {",
-                        "if (false) {"),
+                        "&& containment.contain(cause)) {",
+                        "&& false) {"),
                 bug(
                         "a wrong clock stamps all later batches",
                         "log/Log.java",

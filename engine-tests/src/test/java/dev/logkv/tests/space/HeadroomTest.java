@@ -219,7 +219,9 @@ class HeadroomTest {
             db.put(key(number), new byte[1_000]);
         }
         db.compact();
-        delete(0);
+        for (int number = 0; number < 3_000; number += 20) {
+            delete(number);
+        }
         db.flush();
         assertThat(db.stats().tree().debt()).isZero();
         fs.limit(DISK_BYTES - fs.freeBytes() + (400 << 10));

@@ -54,39 +54,45 @@ public final class Compactor {
     /**
      * Executes a plan.
      *
-     * @param version the version that the plan was made for; flushes may have added level 0 runs
-     *     since
-     * @param files the open files of that version
-     * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest visible
-     *     sequence number
-     * @param nowMillis the time that the plan was made with, in milliseconds since the epoch
+     * @param step the state that the plan was made for; flushes may have added level 0 runs since
      * @return null if there was nothing to do, or if the step was cancelled and has deleted its
      *     output
      * @throws IOException on an I/O error; for a failed read, the message names the tables
      * @throws LogKVException.Corruption if an input table is corrupt
      */
-    public @Nullable Outcome execute(
-            Plan plan,
-            Version version,
-            OpenFiles files,
-            long[] snapshots,
-            long nowMillis,
-            Progress progress)
-            throws IOException {
+    public @Nullable Outcome execute(Plan plan, StepContext step) throws IOException {
+        Version version = step.version();
         try {
             return switch (plan) {
-                case Plan.Nothing(), Plan.AwaitSpace() -> null;
+                case Plan.Nothing(), Plan.AwaitSpace(), Plan.Flush(_) -> null;
                 case Plan.Drop(List<TableOfRun> dropped) -> drop(version, dropped);
                 case Plan.Move(List<Long> sources, List<TableOfRun> moved, Target target) ->
                         move(version, sources, moved, target);
-                case Plan.Merge merge ->
-                        merge(merge, version, files, snapshots, nowMillis, progress);
-                case Plan.Rewrite rewrite ->
-                        rewrite(rewrite, version, files, snapshots, nowMillis, progress);
+                case Plan.Merge merge -> merge(merge, step);
+                case Plan.Rewrite rewrite -> rewrite(rewrite, step);
+                case Plan.Sweep(TableOfRun table) ->
+                        new TableRewriter(step, find(version, table.run()), tableOf(version, table))
+                                .sweep();
             };
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
         }
+    }
+
+    /**
+     * Returns the edit that ends the round into the bottom level after its completed steps, or null
+     * if there is no such round.
+     */
+    public static @Nullable Outcome abandonBottomRound(Version version) {
+        Tree tree = new Tree(version);
+        if (!tree.isBottomBusy()) {
+            return null;
+        }
+        StepEdit edit = new StepEdit(version);
+        tree.upper().stream()
+                .filter(run -> run.into() == tree.bottomTarget().run())
+                .forEach(run -> edit.mergeInto(run.id(), 0));
+        return new Outcome(edit.build(), List.of(), List.of());
     }
 
     private static Outcome drop(Version version, List<TableOfRun> dropped) {
@@ -106,14 +112,8 @@ public final class Compactor {
         return new Outcome(edit.build(), List.of(), List.of());
     }
 
-    private @Nullable Outcome merge(
-            Plan.Merge plan,
-            Version version,
-            OpenFiles files,
-            long[] snapshots,
-            long nowMillis,
-            Progress progress)
-            throws IOException {
+    private @Nullable Outcome merge(Plan.Merge plan, StepContext step) throws IOException {
+        Version version = step.version();
         StepEdit edit = new StepEdit(version);
         long into = direct(edit, plan.sources(), plan.target());
         StepInputs inputs =
@@ -121,37 +121,31 @@ public final class Compactor {
                         plan.sources().stream().map(id -> find(version, id)).toList(),
                         plan.target().run() == Target.NEW_RUN ? null : find(version, into),
                         tools.shape().tableBytes() / LEFT_ALONE_FRACTION,
-                        files::table);
+                        step.files()::table);
         return step(
                 inputs,
-                retention(version, files, snapshots, nowMillis, plan.nothingBelow()),
-                values(files, plan.leaving(), nowMillis),
+                retention(step, plan.nothingBelow()),
+                values(step, plan.leaving()),
                 tools.shape().stepBytes(),
                 edit,
                 into,
-                progress);
+                step.progress());
     }
 
-    private @Nullable Outcome rewrite(
-            Plan.Rewrite plan,
-            Version version,
-            OpenFiles files,
-            long[] snapshots,
-            long nowMillis,
-            Progress progress)
-            throws IOException {
+    private @Nullable Outcome rewrite(Plan.Rewrite plan, StepContext step) throws IOException {
+        Version version = step.version();
         TableOfRun table = plan.table();
         Run run = find(version, table.run());
         Run alone = new Run(run.id(), run.level(), 0, List.of(tableOf(version, table)));
-        StepInputs inputs = new StepInputs(List.of(alone), null, 0, files::table);
+        StepInputs inputs = new StepInputs(List.of(alone), null, 0, step.files()::table);
         return step(
                 inputs,
-                retention(version, files, snapshots, nowMillis, true),
-                values(files, plan.leaving(), nowMillis),
+                retention(step, run.level() == Quarantine.bottomLevel(version)),
+                values(step, plan.leaving()),
                 Long.MAX_VALUE,
                 new StepEdit(version),
                 run.id(),
-                progress);
+                step.progress());
     }
 
     /**
@@ -159,12 +153,10 @@ public final class Compactor {
      * nothingBelow} ignores.
      */
     private static Function<RangeDeletions, Retention> retention(
-            Version version,
-            OpenFiles files,
-            long[] snapshots,
-            long nowMillis,
-            boolean nothingBelow) {
-        RunLookup quarantine = new RunLookup(Quarantine.runs(version), files::table);
+            StepContext step, boolean nothingBelow) {
+        long[] snapshots = step.snapshots();
+        long nowMillis = step.nowMillis();
+        RunLookup quarantine = new RunLookup(Quarantine.runs(step.version()), step.files()::table);
         if (nothingBelow && !quarantine.runs().isEmpty()) {
             return deletions ->
                     new Retention(snapshots, nowMillis, false, deletions).above(quarantine);
@@ -172,9 +164,13 @@ public final class Compactor {
         return deletions -> new Retention(snapshots, nowMillis, nothingBelow, deletions);
     }
 
-    private ValueOutput values(OpenFiles files, Set<Long> leaving, long nowMillis) {
+    private ValueOutput values(StepContext step, Set<Long> leaving) {
         return new ValueOutput(
-                tools, nowMillis, files::segment, leaving::contains, ValueOutput.NO_SEGMENT);
+                tools,
+                step.nowMillis(),
+                step.files()::segment,
+                leaving::contains,
+                ValueOutput.NO_SEGMENT);
     }
 
     /**

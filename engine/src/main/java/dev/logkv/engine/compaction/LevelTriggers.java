@@ -46,7 +46,7 @@ final class LevelTriggers {
     boolean isFull(Tree tree, int level, PickerInput input) {
         List<Run> waiting = waiting(tree, level);
         return waiting.size() >= shape.runsPerLevel()
-                && (input.idle()
+                && (input.pressure().isEager()
                         || isHeldUp(tree, level)
                         || !isSoonEnough(waiting, tree.bottom())
                         || (!tree.isBottomBusy() && isPlenty(waiting, tree.bottom())));

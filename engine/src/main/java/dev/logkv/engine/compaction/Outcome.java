@@ -16,6 +16,9 @@ import java.util.List;
  */
 public record Outcome(Edit edit, List<TableMeta> tables, List<VersionChange.AddSegment> segments) {
 
+    /** The result of a step that has found nothing to change. */
+    public static final Outcome NONE = new Outcome(new Edit(List.of()), List.of(), List.of());
+
     public Outcome {
         tables = List.copyOf(tables);
         segments = List.copyOf(segments);

@@ -7,11 +7,10 @@ import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  * all of the data. A scan or a read of old keys therefore meets one run rather than several, and
  * space amplification is low. A compaction into the bottom level rewrites all of it, however small
  * the input, so it starts only when the upper levels together are large enough ({@link
- * BottomLevelCost}). In an idle store, it competes with no writes and the threshold is much lower.
- * A small store with frequent scans is kept in one run. Under overwrites, the {@link GarbageBound}
- * starts a round earlier.
+ * BottomLevelCost}). In a quiet store, it competes with no writes and the threshold is much lower.
+ * A small store with frequent scans is kept in one run.
+ *
+ * <p><b>Priorities.</b> Drops come first, since they cost nothing. Full levels and rounds in
+ * progress follow, then a {@link ManualCompaction}, then the steps that {@link Reclamation} finds
+ * worthwhile, and last the flush of a quiet store.
  *
  * <p><b>Rounds.</b> A round is one complete compaction, from its first step to its last. The first
  * step marks the source runs, and later steps continue with the same ones. Runs added in the
@@ -37,94 +39,126 @@ import org.jspecify.annotations.Nullable;
  * Every operation thus stays above the older operations on its key.
  *
  * <p><b>Trivial moves and drops.</b> A table that overlaps nothing else in its round moves down
- * without being rewritten, so entries written in key order are never rewritten. A table is dropped
- * unread if all its entries have expired and it overlaps no older table.
+ * without being rewritten, so entries written in key order are never rewritten. {@link
+ * HiddenTables} are dropped unread.
  *
  * <p><b>Termination.</b> Every move or compaction step takes operations further down. A table is
- * rewritten in place only if the result will have nothing left to remove.
+ * rewritten in place only for garbage that the rewrite removes, or once for a manual compaction.
  */
 public final class Picker {
 
-    /**
-     * Under write load, a bottom-level table is rewritten if at least this fraction of it is
-     * garbage.
-     */
-    private static final double WASTE_UNDER_LOAD = 0.3;
-
-    /**
-     * The same fraction for an idle store. A table with this much garbage is not trivially moved to
-     * the bottom level.
-     */
-    private static final double WASTE_WHEN_IDLE = 0.1;
+    /** A table with this fraction of garbage is not trivially moved to the bottom level. */
+    private static final double MOVED_GARBAGE_MAX = 0.1;
 
     /**
      * A table smaller than the full table size divided by this is compacted with others, not moved.
      */
     private static final int MOVED_FRACTION = 8;
 
-    /**
-     * Limit on the value bytes that one table rewrite relocates, as a multiple of the full table
-     * size.
-     */
-    private static final int VALUES_OF_STEP_TABLES = 4;
-
-    /** Returned by {@link #nextExpiryMillis} if nothing expires. */
-    public static final long NEVER = Long.MAX_VALUE;
-
     private final TreeShape shape;
     private final ValueSettings valueSettings;
     private final StepSpace space;
     private final LevelTriggers fullness;
+    private final Rewrites rewrites;
 
     public Picker(TreeShape shape, ValueSettings valueSettings) {
         this.shape = shape;
         this.valueSettings = valueSettings;
         this.space = new StepSpace(shape);
         this.fullness = new LevelTriggers(shape);
+        this.rewrites = new Rewrites(shape, valueSettings);
     }
 
     /** Returns the next step. */
     public Plan pick(Version version, PickerInput input) {
-        Tree tree = new Tree(version);
-        List<TableOfRun> expired = expired(version, input);
-        if (!expired.isEmpty()) {
-            return new Plan.Drop(expired);
+        Plan plan = compaction(version, input);
+        return isStuck(plan) ? flush(input).orElse(plan) : plan;
+    }
+
+    private Plan compaction(Version version, PickerInput input) {
+        if (!input.garbage().hidden().isEmpty()) {
+            return new Plan.Drop(input.garbage().hidden());
         }
+        Tree tree = new Tree(version);
+        // A range's sweeps alternate with other steps while writers are throttled.
+        Supplier<Plan> sweep = () -> rewrites.sweep(version, tree, input);
+        Plan plan =
+                input.backlog().hadTurn() && debt(version) > 0 ? new Plan.Nothing() : sweep.get();
         Round round = chooseRound(tree, input);
         if (round != null) {
-            Plan step = possibleStep(version, tree, round, input);
-            if (step != null) {
-                return step;
-            }
-            Plan other = otherRound(version, tree, input);
-            if (other != null) {
-                return other;
-            }
+            plan = orElse(plan, () -> ofRound(version, tree, round, input));
         }
-        Plan rewrite = rewrite(version, tree, input, round != null);
-        return round != null && rewrite instanceof Plan.Nothing ? new Plan.AwaitSpace() : rewrite;
+        plan = orElse(plan, sweep);
+        plan = orElse(plan, () -> rewrites.ofBacklog(version, tree, input));
+        return orElse(plan, () -> reclaim(version, tree, input));
     }
 
-    /** Returns whether the input's backlog is fully compacted. */
-    public boolean isSettled(Version version, PickerInput input) {
-        Tree tree = new Tree(version);
-        Run bottom = tree.bottom();
-        return tree.upper().stream().noneMatch(run -> input.backlog().runs().contains(run.id()))
-                && (bottom == null
-                        || bottom.tables().stream()
-                                .filter(table -> isAsked(table, input))
-                                .noneMatch(
-                                        table ->
-                                                GarbageEstimate.removable(table, version, input)
-                                                        > 0))
-                && Collections.disjoint(
-                        Relocation.due(version, input.backlog()), input.backlog().segments())
-                && (bottom == null || recompress(version, bottom, input) instanceof Plan.Nothing);
+    /** Returns whether a plan is no step. */
+    public static boolean isStuck(Plan plan) {
+        return plan instanceof Plan.Nothing || plan instanceof Plan.AwaitSpace;
     }
 
-    /** Returns whether a table belongs to the backlog. */
-    private static boolean isAsked(TableMeta table, PickerInput input) {
-        return table.number() <= input.backlog().newestTable();
+    /** Returns the first plan that is a step, or else one that awaits space if either does. */
+    private static Plan orElse(Plan first, Supplier<Plan> second) {
+        Plan plan = isStuck(first) ? second.get() : first;
+        return plan instanceof Plan.Nothing ? first : plan;
+    }
+
+    /** Returns the best worthwhile step for which there is space. */
+    private Plan reclaim(Version version, Tree tree, PickerInput input) {
+        Plan plan = new Plan.Nothing();
+        for (Reclamation.Means means : new Reclamation(version, input).worthwhile()) {
+            plan = orElse(plan, () -> stepFor(means, version, tree, input));
+        }
+        return plan;
+    }
+
+    private Plan stepFor(Reclamation.Means means, Version version, Tree tree, PickerInput input) {
+        return switch (means) {
+            case Reclamation.Flush() -> new Plan.Flush(false);
+            case Reclamation.Round() ->
+                    tree.underWay().isEmpty()
+                            ? ofRound(
+                                    version,
+                                    tree,
+                                    new Round(tree.upper(), tree.bottomTarget()),
+                                    input)
+                            : new Plan.AwaitSpace(); // or that round would have been chosen
+            case Reclamation.Rewrite(TableMeta table) ->
+                    rewrites.ofBottomTable(version, tree, table, input);
+            case Reclamation.Relocate(Set<Long> segments) ->
+                    rewrites.toEmpty(version, tree, segments, input);
+        };
+    }
+
+    /**
+     * Returns a flush for a store that has nothing to compact. It is the last resort of a writer
+     * without space. In a quiet store, tables are faster to read than the log and need no replay.
+     */
+    private static Optional<Plan> flush(PickerInput input) {
+        LogState log = input.log();
+        Pressure pressure = input.pressure();
+        if (!log.mayRoll()) {
+            return Optional.empty();
+        }
+        boolean isUseful =
+                pressure.isExhausted()
+                        ? !log.isEmpty() || log.sealedBytes() > 0
+                        : pressure.isQuiet()
+                                && !pressure.isShort()
+                                && !log.isEmpty()
+                                && log.sealedBytes() == 0
+                                && log.usedBytes() >= log.flushBytesMin();
+        return isUseful || log.untilShrinkMillis(pressure.idleMillis()) == 0
+                ? Optional.of(new Plan.Flush(!isUseful))
+                : Optional.empty();
+    }
+
+    /** Returns a step of a round or, if there is no space for it, of another one. */
+    private Plan ofRound(Version version, Tree tree, Round round, PickerInput input) {
+        Plan step = possibleStep(version, tree, round, input);
+        step = step == null ? otherRound(version, tree, input) : step;
+        return step == null ? new Plan.AwaitSpace() : step;
     }
 
     /**
@@ -185,20 +219,6 @@ public final class Picker {
     }
 
     /**
-     * Returns the next time at which enough of some table will have expired to justify a step, in
-     * milliseconds since the epoch, or {@link #NEVER} if there is no such table.
-     */
-    public static long nextExpiryMillis(Version version, long nowMillis) {
-        return version.runs().stream()
-                .flatMap(run -> run.tables().stream())
-                .mapToLong(
-                        table ->
-                                GarbageEstimate.nextExpiryMillis(table, WASTE_WHEN_IDLE, nowMillis))
-                .min()
-                .orElse(NEVER);
-    }
-
-    /**
      * Returns the compaction debt, which determines how much writers are throttled. It is 0 while
      * no level has more than twice {@link TreeShape#runsPerLevel()} runs, 1 at four times that
      * number, and so on. It is also above 0 if the upper levels together are much larger than the
@@ -206,6 +226,11 @@ public final class Picker {
      */
     public double debt(Version version) {
         return fullness.debt(version);
+    }
+
+    /** Returns the debt for garbage that overwrites produce faster than it is reclaimed. */
+    public static double garbageDebt(Version version, PickerInput input) {
+        return new Reclamation(version, input).debt();
     }
 
     private @Nullable Round chooseRound(Tree tree, PickerInput input) {
@@ -276,31 +301,21 @@ public final class Picker {
     }
 
     private static boolean isEnough(List<Run> sources, Tree tree, PickerInput input) {
-        return input.idle()
-                ? BottomLevelCost.isEnoughWhenIdle(sources, tree.bottom())
-                : BottomLevelCost.isEnoughUnderLoad(sources, tree.bottom());
+        return BottomLevelCost.isEnough(sources, tree.bottom(), input.pressure());
     }
 
-    /** Returns a round into the bottom level that was requested or is worth its cost, or null. */
+    /** Returns a round into the bottom level that was requested or speeds up reads, or null. */
     private @Nullable Round settle(Tree tree, PickerInput input) {
         List<Run> asked = asked(tree, input.backlog());
         if (!asked.isEmpty()) {
             return new Round(asked, tree.bottomTarget());
         }
         List<Run> all = tree.aboveBottom(0);
-        if (input.backlog().segments().isEmpty()
-                && BottomLevelCost.revealsDeadValues(all, tree.bottom())) {
+        if (BottomLevelCost.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
             return new Round(all, tree.bottomTarget());
         }
-        if ((input.isRoundDue() && !all.isEmpty())
-                || BottomLevelCost.isEnoughForScans(all, tree.bottom(), input.scans(), shape)) {
-            return new Round(all, tree.bottomTarget());
-        }
-        if (input.wantedBytes() > 0
-                && BottomLevelCost.bytesBack(all, tree.bottom()) >= input.wantedBytes()) {
-            return new Round(all, tree.bottomTarget());
-        }
-        List<Run> sources = input.idle() || fullness.isLarge(tree) ? all : tree.aboveBottom(1);
+        List<Run> sources =
+                input.pressure().isEager() || fullness.isLarge(tree) ? all : tree.aboveBottom(1);
         return !sources.isEmpty() && isEnough(sources, tree, input)
                 ? new Round(sources, tree.bottomTarget())
                 : null;
@@ -347,7 +362,8 @@ public final class Picker {
         }
         if (round.target().level() == Version.BOTTOM
                 && (table.properties().rangeDeletions() > 0
-                        || GarbageEstimate.of(table, input.nowMillis()) >= WASTE_WHEN_IDLE)) {
+                        || input.garbage().of(table).own().total()
+                                >= MOVED_GARBAGE_MAX * GarbageSurvey.weightOf(table))) {
             return false;
         }
         return tree.runsOf(round).stream()
@@ -361,89 +377,6 @@ public final class Picker {
                 || tree.runsOf(round).stream()
                         .flatMap(run -> run.tables().stream())
                         .noneMatch(table -> overlapsAny(below, table));
-    }
-
-    private static List<TableOfRun> expired(Version version, PickerInput input) {
-        List<TableOfRun> expired = new ArrayList<>();
-        for (Run run : version.runs()) {
-            for (TableMeta table : run.tables()) {
-                if (GarbageEstimate.isAllExpired(table, input.nowMillis())
-                        && !overlapsAny(version.olderThan(run.id()), table)) {
-                    expired.add(new TableOfRun(run.id(), table.number()));
-                }
-            }
-        }
-        return expired;
-    }
-
-    /**
-     * Chooses a bottom-level table to rewrite: the one with the most garbage, one whose compression
-     * must change, or else the one with the most value bytes in segments that are due for
-     * relocation.
-     *
-     * @param spaceIsAwaited whether a round is blocked by lack of disk space
-     */
-    private Plan rewrite(Version version, Tree tree, PickerInput input, boolean spaceIsAwaited) {
-        Run bottom = tree.bottom();
-        if (bottom == null) {
-            return new Plan.Nothing();
-        }
-        Plan wasteful = rewriteWasteful(version, bottom, input, spaceIsAwaited);
-        Plan plan =
-                wasteful instanceof Plan.Nothing ? recompress(version, bottom, input) : wasteful;
-        return plan instanceof Plan.Nothing ? relocate(version, bottom, input) : plan;
-    }
-
-    private Plan recompress(Version version, Run bottom, PickerInput input) {
-        Recompression files = input.backlog().recompression();
-        Set<Long> leaving = Relocation.within(input.freeBytes(), version, files.segments());
-        return files.next(bottom, leaving)
-                .map(table -> rewrite(bottom, table, leaving, input))
-                .orElse(new Plan.Nothing());
-    }
-
-    private Plan relocate(Version version, Run bottom, PickerInput input) {
-        Set<Long> due =
-                input.idle() || !input.backlog().segments().isEmpty()
-                        ? Relocation.due(version, input.backlog())
-                        : Set.of();
-        if (due.isEmpty() && input.wantedBytes() > 0) {
-            due = Relocation.forSpace(version, input.wantedBytes());
-        }
-        if (due.isEmpty()) {
-            return new Plan.Nothing();
-        }
-        Set<Long> emptied = Relocation.within(input.freeBytes(), version, due);
-        return bottom.tables().stream()
-                .filter(table -> Relocation.bytesIn(emptied, table) > 0)
-                .max(Comparator.comparingLong(table -> Relocation.bytesIn(emptied, table)))
-                .map(table -> rewrite(bottom, table, emptied, input))
-                .orElse(new Plan.Nothing());
-    }
-
-    private Plan rewriteWasteful(
-            Version version, Run bottom, PickerInput input, boolean spaceIsAwaited) {
-        Set<Long> leaving = Relocation.inPassing(version, valueSettings, input.freeBytes());
-        boolean scarce = spaceIsAwaited || input.freeBytes() < space.plenty();
-        double threshold = input.idle() || scarce ? WASTE_WHEN_IDLE : WASTE_UNDER_LOAD;
-        return bottom.tables().stream()
-                .filter(
-                        table ->
-                                GarbageEstimate.removable(table, version, input)
-                                        >= (isAsked(table, input) ? Double.MIN_VALUE : threshold))
-                .max(
-                        Comparator.comparingDouble(
-                                table -> GarbageEstimate.removable(table, version, input)))
-                .map(table -> rewrite(bottom, table, leaving, input))
-                .orElse(new Plan.Nothing());
-    }
-
-    private Plan rewrite(Run bottom, TableMeta table, Set<Long> emptied, PickerInput input) {
-        Set<Long> leaving =
-                Relocation.some(emptied, table, VALUES_OF_STEP_TABLES * shape.tableBytes());
-        return space.bytesOf(table) + Relocation.bytesIn(leaving, table) < input.freeBytes()
-                ? new Plan.Rewrite(new TableOfRun(bottom.id(), table.number()), leaving)
-                : new Plan.AwaitSpace();
     }
 
     static boolean overlapsAny(List<Run> runs, TableMeta table) {

@@ -3,23 +3,26 @@ package dev.logkv.engine.compaction;
 /**
  * The state, other than the version, on which the {@link Picker} bases its choice.
  *
- * @param oldestSnapshot sequence number of the oldest snapshot, or the newest visible sequence
- *     number if there is no snapshot
- * @param nowMillis the current time, in milliseconds since the epoch
- * @param idle whether to compact more eagerly, because the store is idle or disk space is low
+ * @param nowMillis the time against which expiry is checked, in milliseconds since the epoch
+ * @param garbage the measured garbage
+ * @param pressure the write rate and the need for disk space
+ * @param log the unflushed log
  * @param backlog the scope of a manual compaction, which is compacted regardless of cost
  * @param freeBytes disk space available for tables
- * @param wantedBytes the reclaimed bytes that justify a compaction because disk space is short, or
- *     0
  * @param scans estimated number of scans between two flushes
- * @param isRoundDue whether the {@link GarbageBound} requires a round into the bottom level
  */
 public record PickerInput(
-        long oldestSnapshot,
         long nowMillis,
-        boolean idle,
+        Garbage garbage,
+        Pressure pressure,
+        LogState log,
         ManualCompaction backlog,
         long freeBytes,
-        long wantedBytes,
-        long scans,
-        boolean isRoundDue) {}
+        long scans) {
+
+    /** Returns this input for a log that cannot roll. */
+    public PickerInput withoutRoll() {
+        return new PickerInput(
+                nowMillis, garbage, pressure, log.withoutRoll(), backlog, freeBytes, scans);
+    }
+}

@@ -13,6 +13,13 @@ public sealed interface Plan {
     record AwaitSpace() implements Plan {}
 
     /**
+     * Seals the active log segment, so that it is flushed.
+     *
+     * @param shrinks whether the log continues in a short segment
+     */
+    record Flush(boolean shrinks) implements Plan {}
+
+    /**
      * A trivial move: moves tables to the target run without reading them, because they overlap no
      * other run of the round.
      *
@@ -21,10 +28,7 @@ public sealed interface Plan {
      */
     record Move(List<Long> sources, List<TableOfRun> tables, Target target) implements Plan {}
 
-    /**
-     * Drops tables without reading them: fully expired tables that overlap no older table, and
-     * {@link HiddenTables}.
-     */
+    /** Drops {@link HiddenTables} without reading them. */
     record Drop(List<TableOfRun> tables) implements Plan {}
 
     /**
@@ -47,11 +51,17 @@ public sealed interface Plan {
 
     /**
      * Rewrites one table in place, to remove garbage from it or from the value segments that it
-     * points to. No run below overlaps its keys.
+     * points to.
      *
      * @param leaving ids of the segments to relocate values from
      */
     record Rewrite(TableOfRun table, Set<Long> leaving) implements Plan {}
+
+    /**
+     * Rewrites one table in place, if it has entries that other runs make obsolete. That takes a
+     * lookup for each entry.
+     */
+    record Sweep(TableOfRun table) implements Plan {}
 
     /**
      * The run that tables are moved or compacted into.

@@ -8,12 +8,10 @@ import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.CompressionTrial;
 import dev.logkv.engine.table.TableSettings;
-import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.lang.foreign.MemorySegment;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -89,19 +87,5 @@ public record Recompression(Set<Long> tables, Set<Long> segments) {
             at = put.end() + RecordFormat.HEADER_BYTES;
         }
         return false;
-    }
-
-    /**
-     * Returns a table of the bottom level that is left to rewrite.
-     *
-     * @param leaving those of the segments that can be emptied now
-     */
-    Optional<TableMeta> next(Run bottom, Set<Long> leaving) {
-        return bottom.tables().stream()
-                .filter(
-                        table ->
-                                tables.contains(table.number())
-                                        || Relocation.bytesIn(leaving, table) > 0)
-                .findFirst();
     }
 }

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The policy for value-log garbage collection: chooses the segments whose live values are
- * relocated, so that the segments can be deleted. A pure function of the version.
+ * Chooses the value segments whose live values a step relocates, so that the segments can be
+ * deleted. A pure function of the version.
  *
  * <p>Relocation costs a segment's live bytes and reclaims its dead bytes, so the segments with the
  * lowest live fraction go first. A compaction into the bottom level rewrites its tables anyway, so
- * it also relocates the values that it meets in mostly dead segments. If that is not enough, tables
- * are rewritten just to empty segments; see {@link #due} and {@link #forSpace}.
+ * it also relocates the values that it meets in mostly dead segments. {@link Reclamation} decides
+ * when tables are rewritten just to empty segments.
  */
 final class Relocation {
 
@@ -33,21 +33,6 @@ final class Relocation {
      * this, which reduces the number of small segments.
      */
     private static final int SMALL_FRACTION = 8;
-
-    /**
-     * Space amplification of the value log (file bytes per live byte) above which segments are
-     * emptied.
-     */
-    private static final double BOUND = 1.3;
-
-    /** Space amplification at which emptying segments stops. */
-    private static final double GOAL = 1.2;
-
-    /** When disk space is wanted, a segment is emptied if this fraction of it can be reclaimed. */
-    private static final double RECLAIMABLE_MIN = 0.05;
-
-    /** A manual compaction empties a segment if this fraction of it can be reclaimed. */
-    private static final double RECLAIMABLE_ON_REQUEST = 0.15;
 
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
     private static final int SPACE_PART = 2;
@@ -92,69 +77,17 @@ final class Relocation {
         return Set.copyOf(within);
     }
 
-    private static List<SegmentMeta> deadestFirst(Version version) {
+    /** Returns the segments, the one with the lowest live fraction first. */
+    static List<SegmentMeta> deadestFirst(Version version) {
         return version.segments().stream()
                 .sorted(Comparator.comparingDouble(Relocation::livePart))
                 .toList();
     }
 
-    /**
-     * Returns the segments to empty to bring the value log's space amplification down to {@link
-     * #GOAL}, or none if it is within {@link #BOUND}.
-     */
-    private static Set<Long> toBound(Version version) {
-        long files = version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum();
-        long live = version.segments().stream().mapToLong(SegmentMeta::liveBytes).sum();
-        if (files <= BOUND * live) {
-            return Set.of();
-        }
-        Set<Long> emptied = new HashSet<>();
-        for (SegmentMeta segment : deadestFirst(version)) {
-            if (files <= GOAL * live) {
-                break;
-            }
-            emptied.add(segment.id());
-            files -= segment.fileBytes() - segment.liveBytes();
-        }
-        return Set.copyOf(emptied);
-    }
-
-    /**
-     * Returns the segments to empty in an idle store or for a manual compaction: those of {@link
-     * #toBound}, and the backlog's segments that have much garbage or unused space.
-     */
-    static Set<Long> due(Version version, ManualCompaction backlog) {
-        Set<Long> due = new HashSet<>(toBound(version));
-        for (SegmentMeta segment : version.segments()) {
-            if (backlog.segments().contains(segment.id())
-                    && reclaimable(segment) >= RECLAIMABLE_ON_REQUEST * segment.fileBytes()) {
-                due.add(segment.id());
-            }
-        }
-        return due;
-    }
-
-    /**
-     * Returns the segments to empty when disk space is wanted, or none if they would not reclaim
-     * that much.
-     */
-    static Set<Long> forSpace(Version version, long wantedBytes) {
-        List<SegmentMeta> wasteful =
-                version.segments().stream()
-                        .filter(
-                                segment ->
-                                        reclaimable(segment)
-                                                >= RECLAIMABLE_MIN * segment.fileBytes())
-                        .toList();
-        return wasteful.stream().mapToLong(Relocation::reclaimable).sum() < wantedBytes
-                ? Set.of()
-                : wasteful.stream().map(SegmentMeta::id).collect(Collectors.toUnmodifiableSet());
-    }
-
     /** Returns the bytes that relocation saves: none for a segment that it has just written. */
-    private static long reclaimable(SegmentMeta segment) {
+    static long reclaimable(SegmentMeta segment) {
         long framing = SegmentHeader.BYTES + segment.liveCount() * RecordFormat.HEADER_BYTES;
-        return segment.fileBytes() - segment.liveBytes() - framing;
+        return Math.max(0, segment.fileBytes() - segment.liveBytes() - framing);
     }
 
     private static double livePart(SegmentMeta segment) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Operations must arrive in internal order (keys ascending, then newest first). Each is checked
  * against its predecessor, because a compaction that reads anything twice or out of order must
- * fail. Deciding allocates nothing, except above a {@link Quarantine}. Not thread-safe.
+ * fail. Deciding allocates nothing, except {@linkplain #above above other runs}. Not thread-safe.
  */
 public final class Retention {
 
@@ -56,8 +56,8 @@ public final class Retention {
     private int lastStripe;
     private long writtenSequence;
 
-    /** The quarantined runs, if nothing else is below the output. */
-    private @Nullable RunLookup quarantine;
+    /** The runs below the output, if they are searched. */
+    private @Nullable RunLookup below;
 
     /**
      * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest
@@ -76,11 +76,11 @@ public final class Retention {
     }
 
     /**
-     * Declares that only these quarantined runs are below the output. Tombstones in the oldest
-     * stripe are then kept only if they may shadow an entry there, so that they do not accumulate.
+     * Declares that only these runs are below the output. Tombstones in the oldest stripe are then
+     * kept only if they may shadow an entry there, which takes a lookup for each.
      */
-    Retention above(RunLookup quarantined) {
-        quarantine = quarantined;
+    Retention above(RunLookup runs) {
+        below = runs;
         return this;
     }
 
@@ -162,9 +162,9 @@ public final class Retention {
     }
 
     private boolean isNeeded(RangeDeletion deletion) {
-        return quarantine == null
+        return below == null
                 || stripes.of(deletion.sequence()) > 0
-                || quarantine.mayContainAny(deletion);
+                || below.mayContainAny(deletion);
     }
 
     /**
@@ -209,8 +209,8 @@ public final class Retention {
         if (anyDeletions && stripe < stripes.count() && isCovered(operation, sequence, stripe)) {
             return Fate.COVERED;
         }
-        if (quarantine != null && stripe == 0 && !operation.isLiveAt(nowMillis)) {
-            settled = !quarantine.mayContain(BucketKey.of(operation));
+        if (below != null && stripe == 0 && !operation.isLiveAt(nowMillis)) {
+            settled = !below.mayContain(BucketKey.of(operation));
         }
         if (operation.kind() == OperationKind.DELETE) {
             return settled ? Fate.DELETED : Fate.KEPT;

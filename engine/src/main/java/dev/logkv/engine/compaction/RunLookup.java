@@ -33,6 +33,21 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 tables);
     }
 
+    /** Returns a lookup in those of these runs that overlap a table. */
+    RunLookup overlapping(TableMeta table) {
+        return new RunLookup(
+                runs.stream().filter(run -> Picker.overlaps(run, table)).toList(), tables);
+    }
+
+    /**
+     * Returns the sequence number of a table's newest entry or range tombstone on a key that a
+     * snapshot sees, or 0 if there is none.
+     */
+    static long newestIn(Table table, BucketKey key, long snapshot) {
+        return Math.max(
+                find(table, key, snapshot, new Operation()), covering(table, key, snapshot));
+    }
+
     /** Returns whether these runs may contain an entry for a key. */
     boolean mayContain(BucketKey key) {
         return any(key, key, true, table -> contains(table, key, Long.MAX_VALUE));

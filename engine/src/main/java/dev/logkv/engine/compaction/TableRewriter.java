@@ -20,9 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites one table in place, at any level, to contain corruption. It drops the entries that newer
- * runs shadow for every snapshot, and relocates intact values out of corrupt segments. A corrupt
- * value keeps its pointer, so that reads of it keep failing. Not thread-safe.
+ * Rewrites one table in place, at any level, to contain corruption or to compact a key range. It
+ * drops the entries that newer runs shadow for every snapshot that could see them, and relocates
+ * intact values out of corrupt segments. A corrupt value keeps its pointer, so that reads of it
+ * keep failing. Not thread-safe.
  */
 public final class TableRewriter {
 
@@ -37,6 +38,7 @@ public final class TableRewriter {
     private final TableMeta meta;
     private final Table table;
     private final RunLookup newer;
+    private final Stripes stripes;
 
     /** Whether the value of the current operation is corrupt. */
     private boolean isValueCorrupt;
@@ -46,14 +48,16 @@ public final class TableRewriter {
         this.run = run;
         this.meta = meta;
         this.table = context.files().table(meta.number());
-        this.newer = RunLookup.above(run, context.version(), context.files()::table);
+        this.newer =
+                RunLookup.above(run, context.version(), context.files()::table).overlapping(meta);
+        this.stripes = new Stripes(context.snapshots());
     }
 
     /** Returns whether any entry is dead. Reads up to the whole table. */
     public boolean hasDeadEntry() {
         TableCursor cursor = table.cursorForMerge(meta.first());
         while (cursor.next() && context.progress().shouldContinue()) {
-            if (isDead(cursor.operation())) {
+            if (isDead(cursor)) {
                 return true;
             }
         }
@@ -88,7 +92,7 @@ public final class TableRewriter {
             if (key.compareTo(meta.first()) >= 0 && key.compareTo(meta.last()) <= 0) {
                 TableCursor versions = table.cursor(key, KeySpan.closed(key, key).to(), false);
                 while (versions.next()) {
-                    if (segment.isCorrupt(versions.operation()) && !isDead(versions.operation())) {
+                    if (segment.isCorrupt(versions.operation()) && !isDead(versions)) {
                         count++;
                     }
                 }
@@ -99,18 +103,36 @@ public final class TableRewriter {
 
     private boolean isDeadAt(BucketKey place) {
         TableCursor cursor = table.cursor(place, null, false);
-        return cursor.next()
-                && (meta.first().compareTo(cursor.operation()) > 0 || isDead(cursor.operation()));
+        return cursor.next() && (meta.first().compareTo(cursor.operation()) > 0 || isDead(cursor));
     }
 
-    private boolean isDead(Operation operation) {
+    private boolean isDead(EntryCursor entry) {
+        Operation operation = entry.operation();
         return (operation.kind() != OperationKind.DELETE
                         && !operation.isLiveAt(context.nowMillis()))
-                || isHidden(operation);
+                || isHidden(entry);
     }
 
-    private boolean isHidden(Operation operation) {
-        return newer.hides(BucketKey.of(operation), context.snapshots()[0]);
+    private boolean isHidden(EntryCursor entry) {
+        int stripe = stripes.of(entry.sequence());
+        return stripe < stripes.count()
+                && newer.hides(BucketKey.of(entry.operation()), stripes.end(stripe));
+    }
+
+    /**
+     * Rewrites an intact table if it may have garbage, and also drops the tombstones that shadow
+     * nothing in older runs. The caller has checked that there is space for it.
+     *
+     * @return an empty edit if the table has no garbage, or null if the step was cancelled
+     */
+    @Nullable Outcome sweep() throws IOException {
+        if (!ManualCompaction.mayHaveGarbage(meta, context.nowMillis()) && !hasDeadEntry()) {
+            return context.progress().isStopped() ? null : Outcome.NONE;
+        }
+        TableInput input = new TableInput(run.id(), meta, table);
+        RunLookup older =
+                new RunLookup(context.version().olderThan(run.id()), context.files()::table);
+        return write(input, retention(input.rangeDeletions()).above(older), Set.of());
     }
 
     /** Rewrites an intact table. Returns null if the disk is too full or the step was cancelled. */
@@ -138,12 +160,17 @@ public final class TableRewriter {
                 >= context.freeBytes()) {
             return null;
         }
-        Retention retention =
-                new Retention(
-                        context.snapshots(),
-                        context.nowMillis(),
-                        false,
-                        RangeDeletions.of(deletions));
+        return write(entries, retention(deletions), leaving);
+    }
+
+    private Retention retention(List<RangeDeletion> deletions) {
+        return new Retention(
+                context.snapshots(), context.nowMillis(), false, RangeDeletions.of(deletions));
+    }
+
+    private @Nullable Outcome write(EntryCursor entries, Retention retention, Set<Long> leaving)
+            throws IOException {
+        TreeTools tools = context.tools();
         ValueOutput values =
                 new ValueOutput(
                         tools,
@@ -157,7 +184,7 @@ public final class TableRewriter {
                 if (!context.progress().shouldContinue()) {
                     return null;
                 }
-                if (!isHidden(entries.operation())) {
+                if (!isHidden(entries)) {
                     isValueCorrupt = hasCorruptValue(entries.operation());
                     outputs.add(entries.operation(), entries.sequence());
                 }

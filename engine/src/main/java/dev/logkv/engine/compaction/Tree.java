@@ -2,6 +2,7 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.compaction.Plan.Target;
 import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,21 @@ final class Tree {
     /** Returns the runs above the bottom, the newest first. */
     List<Run> upper() {
         return bottom() == null ? runs : runs.subList(0, runs.size() - 1);
+    }
+
+    /** Returns all runs, the newest first. */
+    List<Run> runs() {
+        return runs;
+    }
+
+    /** Returns the tables of all runs. */
+    List<TableMeta> tables() {
+        return runs.stream().flatMap(run -> run.tables().stream()).toList();
+    }
+
+    /** Returns the tables above the bottom. */
+    List<TableMeta> upperTables() {
+        return upper().stream().flatMap(run -> run.tables().stream()).toList();
     }
 
     /** Returns the runs of an upper level that no round is writing to, the newest first. */

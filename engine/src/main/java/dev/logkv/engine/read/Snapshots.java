@@ -68,8 +68,8 @@ public final class Snapshots {
     }
 
     /**
-     * Sets the listener for the release of the oldest snapshot, if a flush or compaction may have
-     * kept data for it. It runs on the thread that closes the snapshot, so it must be cheap.
+     * Sets the listener for the release of a snapshot, if a flush or compaction may have kept data
+     * for it. It runs on the thread that closes the snapshot, so it must be cheap.
      */
     public synchronized void onRelease(Runnable onRelease) {
         this.onRelease = onRelease;
@@ -107,12 +107,12 @@ public final class Snapshots {
             } else {
                 after.older = before;
             }
-            if (before != null) {
+            if (before == null) {
+                oldest = after;
+            } else {
                 before.newer = after;
-                return;
             }
-            oldest = after;
-            if (asked == held.asked || (after != null && after.sequence == held.sequence)) {
+            if (asked == held.asked) {
                 return;
             }
             tell = onRelease;

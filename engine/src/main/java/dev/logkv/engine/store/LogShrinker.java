@@ -10,7 +10,8 @@ import java.io.IOException;
 
 /**
  * Frees the log's preallocated space when a store is compacted or closed. Like an idle store, it
- * rolls to a short segment, and the flush then deletes the oversized one.
+ * rolls to a short segment, and the flush then deletes the oversized one. A closing store also
+ * catches up on compaction.
  *
  * <p>The data is safe whether or not this succeeds, so an I/O error is only logged, and a full disk
  * is ignored. Thread-safe.
@@ -23,7 +24,7 @@ final class LogShrinker {
         this.parts = parts;
     }
 
-    /** Deletes a long spare file and trims the held ones. The log must already be flushed. */
+    /** Trims the held files. The log must already be flushed. */
     void afterCompaction() {
         try {
             parts.environment()
@@ -55,13 +56,13 @@ final class LogShrinker {
         boolean isInMemory = parts.environment().fileSystem() instanceof MemoryFileSystem;
         if (!isInMemory && !parts.health().isReadOnly()) {
             attempt(parts.flush()::shrinkAtClose);
+            attempt(() -> parts.compaction().catchUpAtClose(parts.flush()::flushAtClose));
             attempt(this::trimFlushed);
         }
     }
 
     private void trimFlushed() throws IOException {
         parts.reclaimer().releaseNow();
-        parts.finished().deleteOversizedSpare();
         new SegmentTrimmer(parts.directory(), parts.finished()).trim();
     }
 
@@ -70,7 +71,7 @@ final class LogShrinker {
             step.run();
         } catch (IOException | LogKVException | InternalError e) {
             if (!(e instanceof LogKVException.OutOfSpace) && !FullDevice.isReasonOf(e)) {
-                parts.events().warn("the log's unused space was not freed: %s", e);
+                parts.events().warn("unused disk space was not freed: %s", e);
             }
         }
     }

@@ -8,6 +8,7 @@ import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.SegmentStats;
 import dev.logkv.Stats.TreeStats;
 import dev.logkv.Stats.ValueSegmentStats;
+import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Quarantine;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
@@ -17,6 +18,7 @@ import dev.logkv.engine.read.View;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Throttle;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -77,7 +79,8 @@ final class StatsReport {
                     parts.supervisor().stats(),
                     parts.health().readOnlyReason(),
                     parts.tables().corruptFiles().stats(view),
-                    parts.measures().refusedWrites());
+                    parts.measures().refusedWrites(),
+                    reclaimableBytes(parts));
         } finally {
             parts.state().unpin(view);
         }
@@ -163,6 +166,21 @@ final class StatsReport {
                 entries,
                 tombstones,
                 uncompressedBytes);
+    }
+
+    /** A read-only store has no compaction task that would measure it. */
+    private static long reclaimableBytes(StoreParts parts) {
+        if (parts.health().isForReading()) {
+            Progress untilClosed = new Progress(parts.health()::isClosed);
+            try {
+                parts.environment()
+                        .scheduler()
+                        .call("stats", () -> parts.garbage().measure(false, untilClosed));
+            } catch (Exception e) {
+                throw Faults.rethrow(e);
+            }
+        }
+        return parts.garbage().reclaimableBytes();
     }
 
     private static long freeBytes(StoreParts parts) {

@@ -11,16 +11,21 @@ import dev.logkv.FeedStart;
 import dev.logkv.Latencies;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
 import dev.logkv.engine.copy.Checkpointer;
 import dev.logkv.engine.entry.CatalogLayout;
+import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -241,10 +246,26 @@ final class Store extends StoreBucket implements LogKV {
 
     @Override
     public void compact() {
+        compact(ProgressListener.NONE);
+    }
+
+    @Override
+    public void compact(ProgressListener listener) {
         checkOpen();
+        Objects.requireNonNull(listener, "listener");
         parts.flush().flushBefore(parts.active().sealAndShrink());
-        parts.compaction().compact();
+        parts.compaction().compact(null, listener);
         closer.shrinker().afterCompaction();
+    }
+
+    @Override
+    public void compact(Bucket bucket, Range range, ProgressListener listener) {
+        checkOpen();
+        Objects.requireNonNull(listener, "listener");
+        int id = StoreBucket.of(bucket, parts.writePath()).idAt(parts.state().visibleSequence());
+        KeyRange keys = KeyRange.of(id, range);
+        parts.flush().flush();
+        parts.compaction().compact(new KeySpan(keys.first(), keys.end()), listener);
     }
 
     @Override

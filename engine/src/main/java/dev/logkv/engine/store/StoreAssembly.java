@@ -1,7 +1,6 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.GarbageBound;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.ValueSettings;
@@ -34,6 +33,7 @@ import dev.logkv.engine.tree.CompactionContext;
 import dev.logkv.engine.tree.CompactionTask;
 import dev.logkv.engine.tree.DiskBudget;
 import dev.logkv.engine.tree.FlushTask;
+import dev.logkv.engine.tree.GarbageMeter;
 import dev.logkv.engine.tree.Headroom;
 import dev.logkv.engine.tree.LoadInstaller;
 import dev.logkv.engine.tree.TableSet;
@@ -147,8 +147,13 @@ final class StoreAssembly {
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
         DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
-        GarbageBound garbage =
-                new GarbageBound(Math.max(options.segmentBytes(), shape.tableBytes()));
+        GarbageMeter garbage =
+                new GarbageMeter(
+                        state,
+                        snapshots,
+                        scheduler,
+                        environment.expiryClock(options),
+                        manifest.hashSeed());
         Throttle throttle =
                 new Throttle(
                         scheduler,
@@ -156,10 +161,7 @@ final class StoreAssembly {
                         memoryBudget,
                         environment.memory(),
                         options.stallTimeout(),
-                        view ->
-                                Math.max(
-                                        tools.picker().debt(view.version()),
-                                        garbage.debt(view.version(), view.sealedBytes())),
+                        view -> Math.max(tools.picker().debt(view.version()), garbage.debt()),
                         measures);
         SpaceWait spaceWait =
                 new SpaceWait(scheduler, events, measures, toMerge, options.stallTimeout());
@@ -265,12 +267,7 @@ final class StoreAssembly {
                         measures);
         FlushTask flush = new FlushTask(context, writePath, active, finished, toFlush, toMerge);
         CompactionTask compaction =
-                new CompactionTask(
-                        context,
-                        toMerge,
-                        writePath::appendedBytes,
-                        active::compactWhenIdle,
-                        active::sealForSpace);
+                new CompactionTask(context, toMerge, events, writePath::appendedBytes, active);
         health.onReadOnly(
                 reason -> {
                     throttle.end(reason);
@@ -311,6 +308,7 @@ final class StoreAssembly {
                         throttle,
                         spaceWait,
                         headroom,
+                        garbage,
                         flush,
                         compaction,
                         finished,

@@ -18,6 +18,7 @@ import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Supervisor;
 import dev.logkv.engine.tree.CompactionTask;
 import dev.logkv.engine.tree.FlushTask;
+import dev.logkv.engine.tree.GarbageMeter;
 import dev.logkv.engine.tree.Headroom;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.write.ActiveSegment;
@@ -54,6 +55,7 @@ record StoreParts(
         Throttle throttle,
         SpaceWait spaceWait,
         Headroom headroom,
+        GarbageMeter garbage,
         FlushTask flush,
         CompactionTask compaction,
         FinishedSegments finished,

@@ -1,7 +1,6 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.compaction.GarbageBound;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.fs.Directory;
@@ -34,7 +33,7 @@ public record CompactionContext(
         Throttle throttle,
         DiskBudget diskBudget,
         Headroom headroom,
-        GarbageBound garbage,
+        GarbageMeter garbage,
         SpaceWait spaceWait,
         Health health,
         Scheduler scheduler,

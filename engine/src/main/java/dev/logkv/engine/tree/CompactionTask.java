@@ -1,69 +1,67 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.compaction.HiddenTables;
+import dev.logkv.engine.compaction.Compactor;
+import dev.logkv.engine.compaction.Garbage;
+import dev.logkv.engine.compaction.LogState;
 import dev.logkv.engine.compaction.ManualCompaction;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Picker;
 import dev.logkv.engine.compaction.PickerInput;
 import dev.logkv.engine.compaction.Plan;
-import dev.logkv.engine.compaction.Plan.TableOfRun;
+import dev.logkv.engine.compaction.Pressure;
 import dev.logkv.engine.compaction.Progress;
-import dev.logkv.engine.compaction.Recompression;
 import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TreeTools;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.measure.Recorded;
-import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.read.View;
+import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
+import dev.logkv.engine.tree.CompactionRequests.Request;
 import dev.logkv.engine.version.Version;
-import dev.logkv.engine.write.Faults;
+import dev.logkv.engine.write.ActiveSegment;
 import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The background compaction task of a store. It executes the steps that the {@link Picker} chooses,
- * one at a time, until no work is left. It also serves manual compactions and writers that wait for
- * disk space.
+ * The background compaction task of a store. Each run measures the store, asks the {@link Picker}
+ * for a step, and executes it. The task decides nothing itself, except when to check again: every
+ * second during writes, and in an idle store at the next write, expiry or release of a snapshot.
  */
 public final class CompactionTask implements Task {
 
-    /** A store with no writes for this long is idle, and is compacted more eagerly. */
-    private static final long IDLE_MILLIS = 1_000;
-
-    /**
-     * A store with at most this many bytes written per second is compacted like an idle one.
-     * Compactions do not disturb such a load, and it may last for the life of the process.
-     */
-    private static final long LITTLE_BYTES = 16 << 10;
-
     private static final long AT_ONCE = 0;
 
-    /** Polling interval while a writer waits for a flush, or a flush has just been requested. */
+    /** Polling interval while a flush is being prepared, or a writer waits for one. */
     private static final long SOON_MILLIS = 5;
+
+    /** The time between checks while there are writes. */
+    private static final long CHECK_MILLIS = Pressure.IDLE_MILLIS;
+
+    /** The least time between two flushes for maintenance, unless a writer is waiting. */
+    private static final long FLUSH_MILLIS = 250;
+
+    /** A closing store may compact this many bytes per byte that it has appended to the log. */
+    private static final int CLOSE_BYTES_PER_LOG_BYTE = 4;
+
+    /** The limit for that work, in steps. */
+    private static final int CLOSE_STEPS_MAX = 2;
 
     private final CompactionContext context;
     private final Signal signal;
+    private final Events events;
     private final LongSupplier appendedBytes;
-    private final LongUnaryOperator whenIdle;
-    private final BooleanSupplier flushForSpace;
-    private final UnflushedDeletions deletions = new UnflushedDeletions();
-    private final RecentScans recentScans = new RecentScans();
-    private final Containment containment;
-    private final Scrub scrub;
-
-    /** The callers of {@link #compact} that are waiting, by request number. */
-    private final Waiters waiters = new Waiters();
-
-    private final AtomicLong requests = new AtomicLong();
+    private final ActiveSegment active;
+    private final CompactionRequests requests;
     private final AtomicLong steps = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
@@ -72,53 +70,36 @@ public final class CompactionTask implements Task {
      */
     private volatile boolean idle;
 
-    // The remaining fields are confined to the task.
+    // The remaining fields are confined to the task, and to the close that follows it.
 
-    /** The scope of the manual compaction in progress, or null if there is none. */
-    private @Nullable ManualCompaction backlog;
-
-    /** The last request that the backlog serves. Later requests get a new backlog afterwards. */
-    private long backlogRequest;
-
-    private long lastSequence;
-    private long changedMillis;
-
-    /**
-     * Whether little was written in the last second; the next two fields mark the start of the
-     * current second.
-     */
-    private boolean calm;
-
-    private long secondMillis;
-    private long secondBytes;
+    private final RecentScans recentScans = new RecentScans();
+    private final Containment containment;
+    private final WriteRate rate;
+    private final long openedSequence;
+    private @Nullable ManualRun manual;
+    private long nextFlushMillis = Long.MIN_VALUE;
 
     /**
      * @param signal wakes this task
      * @param appendedBytes returns the total bytes written to the log
-     * @param whenIdle called when there are almost no writes and nothing is left to compact, with
-     *     the milliseconds since the last write; returns the milliseconds until its next call, like
-     *     a task
-     * @param flushForSpace requests a flush; called when a writer lacks disk space and nothing is
-     *     left to compact, when the {@link Headroom} is low, or when a flush would clear a corrupt
-     *     file or reclaim a deleted range; returns true if space may be freed soon
      */
     public CompactionTask(
             CompactionContext context,
             Signal signal,
+            Events events,
             LongSupplier appendedBytes,
-            LongUnaryOperator whenIdle,
-            BooleanSupplier flushForSpace) {
+            ActiveSegment active) {
         this.context = context;
         this.signal = signal;
+        this.events = events;
         this.appendedBytes = appendedBytes;
-        this.whenIdle = whenIdle;
-        this.flushForSpace = flushForSpace;
-        this.lastSequence = context.state().visibleSequence();
-        this.changedMillis = context.scheduler().millis();
-        this.secondMillis = changedMillis;
-        this.secondBytes = appendedBytes.getAsLong();
+        this.active = active;
+        this.requests = new CompactionRequests(context.scheduler(), signal);
         this.containment = new Containment(context);
-        this.scrub = new Scrub(context.tables());
+        this.openedSequence = context.state().visibleSequence();
+        this.rate =
+                new WriteRate(
+                        openedSequence, appendedBytes.getAsLong(), context.scheduler().millis());
         context.health().onCorruption(this::suspect);
     }
 
@@ -139,16 +120,14 @@ public final class CompactionTask implements Task {
         }
     }
 
-    /** Runs a manual compaction: blocks until the data that is now in tables is fully compacted. */
-    public void compact() {
-        CompletableFuture<@Nullable Void> done;
-        synchronized (this) {
-            long number = requests.get() + 1;
-            done = waiters.await(number); // register before the task can see the number
-            requests.set(number);
-        }
-        signal.send();
-        Faults.await(context.scheduler(), done);
+    /**
+     * Runs a manual compaction: blocks until the data that is now in tables is compacted.
+     *
+     * @param span the keys to compact, or null for all
+     * @param listener cancels the compaction by throwing
+     */
+    public void compact(@Nullable KeySpan span, ProgressListener listener) {
+        requests.run(span, listener);
     }
 
     /** {@inheritDoc} Each call executes one step, so that other tasks can run in between. */
@@ -158,8 +137,13 @@ public final class CompactionTask implements Task {
             return Scheduler.UNTIL_WOKEN;
         }
         try {
-            return stepOrContain();
+            long next = step();
+            context.throttle().setSpaceDebt(next == AT_ONCE ? context.headroom().debt() : 0);
+            return next;
         } catch (RuntimeException | InternalError failure) {
+            if (failure instanceof LogKVException.Corruption cause && containment.contain(cause)) {
+                return AT_ONCE;
+            }
             if (MappedReads.isFault(failure)) {
                 throw new IOException("cannot read a table or a large value", failure);
             }
@@ -167,180 +151,211 @@ public final class CompactionTask implements Task {
         }
     }
 
-    private long stepOrContain() throws IOException {
-        try {
-            boolean isFlushNear = context.headroom().wantsFlush() && flushForSpace.getAsBoolean();
-            long next = step();
-            context.throttle().setSpaceDebt(next == AT_ONCE ? context.headroom().debt() : 0);
-            return isFlushNear ? Math.min(next, SOON_MILLIS) : next;
-        } catch (LogKVException.Corruption cause) {
-            if (containment.contain(cause)) {
-                return AT_ONCE;
-            }
-            throw cause;
-        }
-    }
-
     private long step() throws IOException {
         context.show();
         context.leaks().look();
         context.tables().lookAtMemory();
-        long asked =
-                requests.get(); // read before the version, which must be at least as new as the
-        // request
-        boolean isShort = !context.diskBudget().makeRoom();
-        long free = context.freeBytes();
-        idle = isIdle();
-        boolean tidy = isCalm() || idle;
-        if (tidy || backlog != null) {
-            context.garbage().reset();
+        Request request = requests.first();
+        if (request != null && manual == null) {
+            manual = new ManualRun(context, request);
         }
-        Version version = context.tables().version();
-        long[] snapshots = context.snapshots().sequences();
-        long now = context.snapshots().expiryMillis(context.expiryClock());
-        if (backlog == null && asked > backlogRequest) {
-            backlog = backlogOf(version);
-            backlogRequest = asked;
-            scrub.begin(version);
-        }
-        long wanted = context.spaceWait().wantedBytes();
-        PickerInput input =
-                new PickerInput(
-                        snapshots[0],
-                        now,
-                        tidy || wanted > 0 || isShort,
-                        backlog == null ? ManualCompaction.NONE : backlog,
-                        free,
-                        leastWanted(wanted, context.headroom().wantedBytes()),
-                        recentScans.count(
-                                version.log().number(),
-                                context.measures().scans().latency().count()),
-                        context.garbage().isRoundDue(version));
-        TreeTools tools = context.diskBudget().tools();
-        CorruptFiles.Known corrupt = containment.update(version);
+        Progress progress =
+                new Progress(
+                        () ->
+                                context.health().isClosed()
+                                        || (request != null && request.isCancelled()));
+        rate.update(
+                context.state().visibleSequence(),
+                appendedBytes.getAsLong(),
+                context.scheduler().millis());
+        idle = rate.isIdle();
+        Pressure pressure = pressure();
+        Garbage garbage = context.garbage().measure(pressure.wantsSpace(), progress);
+        StepContext step = stepContext(progress);
         if (containment.announce()) {
-            var _ = flushForSpace.getAsBoolean();
+            var _ = active.trySeal(false);
         }
-        Progress progress = context.progress();
-        StepContext step =
-                new StepContext(
-                        tools,
-                        version,
-                        context.tables(),
-                        snapshots,
-                        now,
-                        free,
-                        corrupt.segments(),
-                        progress);
         try {
-            long next = runStep(step, input, asked, tidy, wanted > 0);
+            long next = maintain(step, input(step, garbage, pressure));
             // Nothing wakes this task when a lost range is deleted.
-            return corrupt.isEmpty() ? next : Math.min(next, IDLE_MILLIS);
+            return containment.hasCorruptFiles() ? Math.min(next, CHECK_MILLIS) : next;
         } catch (IOException e) {
-            if (context.isSpaceLow(
-                    e, Math.max(tools.shape().stepBytes(), progress.writtenBytes()))) {
+            long neededBytes = Math.max(step.tools().shape().stepBytes(), progress.writtenBytes());
+            if (context.isSpaceLow(e, neededBytes)) {
                 return awaitSpace();
             }
             throw e;
         }
     }
 
-    private ManualCompaction backlogOf(Version version) throws IOException {
-        TableSettings settings = context.diskBudget().tools().settings();
-        return ManualCompaction.of(version)
-                .with(Recompression.of(version, context.tables(), settings));
+    private Pressure pressure() throws IOException {
+        return new Pressure(
+                context.diskBudget().longestSegmentBytes(),
+                rate.bytesPerSecond(),
+                rate.idleMillis(),
+                !context.diskBudget().makeRoom(),
+                context.spaceWait().wantedBytes(),
+                context.headroom().lowBytes());
     }
 
-    /** Returns the smaller of two demands for disk space, of which 0 means none. */
-    private static long leastWanted(long first, long second) {
-        return first == 0 || second == 0 ? first + second : Math.min(first, second);
+    private StepContext stepContext(Progress progress) throws IOException {
+        Version version = context.tables().version();
+        return new StepContext(
+                context.diskBudget().tools(),
+                version,
+                context.tables(),
+                context.snapshots().sequences(),
+                context.snapshots().expiryMillis(context.expiryClock()),
+                context.freeBytes(),
+                containment.update(version).segments(),
+                progress);
     }
 
-    private long runStep(
-            StepContext step, PickerInput input, long asked, boolean tidy, boolean isRefused)
-            throws IOException {
+    private PickerInput input(StepContext step, Garbage garbage, Pressure pressure) {
+        View view = context.state().view();
+        Segment segment = view.segments()[0];
+        boolean mayRoll =
+                pressure.isExhausted()
+                        || (manual == null && context.scheduler().millis() >= nextFlushMillis);
+        return new PickerInput(
+                step.nowMillis(),
+                garbage,
+                pressure,
+                new LogState(
+                        segment.capacity(),
+                        segment.usedBytes(),
+                        view.active().entries() == 0,
+                        view.sealedBytes(),
+                        mayRoll),
+                manual == null ? ManualCompaction.NONE : manual.backlog(),
+                step.freeBytes(),
+                recentScans.count(
+                        step.version().log().number(),
+                        context.measures().scans().latency().count()));
+    }
+
+    /** Takes one step, and returns the milliseconds until the next. */
+    private long maintain(StepContext step, PickerInput input) throws IOException {
         Version version = containment.forPicker(step.version());
-        List<TableOfRun> hidden =
-                HiddenTables.of(version, context.tables(), input.oldestSnapshot());
-        if (!hidden.isEmpty()) {
-            return execute(new Plan.Drop(hidden), step);
+        if (context.garbage().setDebt(Picker.garbageDebt(version, input))) {
+            context.throttle().look();
         }
-        if (containment.isNeeded(version)) {
+        ManualRun run = manual;
+        if (run != null && run.request.isCancelled()) {
+            return cancel(run, step);
+        }
+        if (input.garbage().hidden().isEmpty() && containment.isNeeded(version)) {
             if (!prepareEdit(step)) {
                 return awaitSpace();
             }
             if (install(containment.isolate(step))) {
-                backlog = backlog == null ? null : backlogOf(context.tables().version());
+                if (run != null) {
+                    run.restart();
+                }
                 return AT_ONCE;
             }
         }
         Picker picker = step.tools().picker();
         Plan plan = picker.pick(version, input);
-        boolean nothing = plan instanceof Plan.Nothing;
-        boolean stuck = nothing || plan instanceof Plan.AwaitSpace;
-        if (backlog != null && (nothing || picker.isSettled(version, input))) {
-            if (install(containment.trim(step, backlogRequest))) {
-                return AT_ONCE;
+        if (plan instanceof Plan.Flush(boolean shrinks)) {
+            long next = flush(shrinks);
+            if (next != Scheduler.UNTIL_WOKEN) {
+                return next;
             }
-            if (scrub.step()) {
-                return stuck ? AT_ONCE : execute(plan, step); // new writes still need compaction
-            }
-            backlog = null;
-            waiters.finish(number -> number <= backlogRequest, scrub.failure());
+            plan = picker.pick(version, input.withoutRoll());
         }
-        if ((nothing && asked > backlogRequest) || (stuck && install(containment.trim(step, 0)))) {
+        if (run != null) {
+            run.reportProgress(version);
+            boolean isSettled = run.backlog().isSettled(version, step.nowMillis());
+            if (isSettled || plan instanceof Plan.Nothing) {
+                if (finish(run, step, isSettled) || Picker.isStuck(plan)) {
+                    return AT_ONCE;
+                }
+            }
+        }
+        if (!Picker.isStuck(plan)) {
+            return execute(plan, step, input.pressure()) ? AT_ONCE : awaitSpace();
+        }
+        if (install(containment.trim(step, 0))) {
             return AT_ONCE;
         }
-        if (isRefused && stuck) {
-            if (context.state().view().hasSealed() || flushForSpace.getAsBoolean()) {
-                return SOON_MILLIS;
-            }
+        if (input.pressure().isExhausted()) {
             context.spaceWait().exhausted();
         }
-        if (nothing && tidy) {
-            long next =
-                    Math.min(
-                            untilNextExpiry(version, input.nowMillis()),
-                            whenIdle.applyAsLong(context.scheduler().millis() - changedMillis));
-            // Must follow atRest: from that call on, a range deletion wakes this task.
-            if (deletions.isWorthAFlush(context.state(), version, context.tables())) {
-                return flushForSpace.getAsBoolean() ? SOON_MILLIS : IDLE_MILLIS;
-            }
-            return idle ? next : Math.min(next, IDLE_MILLIS);
-        }
-        if (nothing) {
-            return IDLE_MILLIS;
-        }
-        return execute(plan, step);
+        return plan instanceof Plan.Nothing ? untilNextCheck(input) : awaitSpace();
     }
 
-    private long execute(Plan plan, StepContext step) throws IOException {
-        if (plan instanceof Plan.AwaitSpace || !prepareEdit(step)) {
-            return awaitSpace();
+    /**
+     * Seals the active segment. Returns the milliseconds until the next step, or {@link
+     * Scheduler#UNTIL_WOKEN} if no flush is possible.
+     */
+    private long flush(boolean shrinks) {
+        if (context.state().view().hasSealed()) {
+            return SOON_MILLIS;
         }
-        Recorded event = context.measures().merge(plan.getClass().getSimpleName());
-        boolean isUnderLoad = !calm && !idle && backlog == null;
-        TreeTools tools =
-                isUnderLoad
-                        ? step.tools().underLoad(context.diskBudget().tableBytes())
-                        : step.tools();
-        Outcome outcome =
-                tools.compactor()
-                        .execute(
-                                plan,
-                                step.version(),
-                                step.files(),
-                                step.snapshots(),
-                                step.nowMillis(),
-                                step.progress());
-        if (outcome != null) {
-            install(outcome);
-            context.headroom().executed(plan);
-            context.garbage().observe(plan, step.version(), context.tables().version());
-            backlog = backlog == null ? null : backlog.after(plan, outcome);
-            event.ended(CompactionContext.bytes(outcome), outcome.tables().size());
+        return switch (active.trySeal(shrinks)) {
+            case DONE -> {
+                nextFlushMillis = context.scheduler().millis() + FLUSH_MILLIS;
+                yield CHECK_MILLIS; // the flush wakes this task
+            }
+            case SOON -> SOON_MILLIS;
+            case IMPOSSIBLE -> Scheduler.UNTIL_WOKEN;
+        };
+    }
+
+    /**
+     * Takes one of the last steps of a manual compaction, which has nothing left for the picker.
+     * Returns whether the version has changed.
+     *
+     * @param isSettled false if some of its values could not be relocated for lack of space
+     */
+    private boolean finish(ManualRun run, StepContext step, boolean isSettled) throws IOException {
+        if (install(containment.trim(step, run.request.number))) {
+            return true;
+        }
+        if (!run.scrub.step()) {
+            if (!isSettled) {
+                events.warn(
+                        "the compaction of %s has left deleted values in the value log, because the"
+                                + " disk is too full to copy the others: free some disk space and"
+                                + " compact again",
+                        context.directory().path());
+            }
+            manual = null;
+            requests.finish(run.request, run.scrub.failure());
+        }
+        return false;
+    }
+
+    /** Ends a cancelled request, and the round that would otherwise do most of its work. */
+    private long cancel(ManualRun run, StepContext step) throws IOException {
+        manual = null;
+        requests.finish(run.request, null);
+        if (run.isFull() && prepareEdit(step)) {
+            var _ = install(Compactor.abandonBottomRound(step.version()));
         }
         return AT_ONCE;
+    }
+
+    /** Executes a step; returns false if there is no disk space for its edit. */
+    private boolean execute(Plan plan, StepContext step, Pressure pressure) throws IOException {
+        if (!prepareEdit(step)) {
+            return false;
+        }
+        Recorded event = context.measures().merge(plan.getClass().getSimpleName());
+        TreeTools tools =
+                pressure.isQuiet() || manual != null
+                        ? step.tools()
+                        : step.tools().underLoad(context.diskBudget().tableBytes());
+        Outcome outcome = tools.compactor().execute(plan, step);
+        if (outcome != null) {
+            var _ = install(outcome.equals(Outcome.NONE) ? null : outcome);
+            if (manual != null) {
+                manual.executed(plan, step.version(), outcome);
+            }
+            event.ended(CompactionContext.bytes(outcome), outcome.tables().size());
+        }
+        return true;
     }
 
     /** Cleans up after a failed edit; returns false if there is no disk space for the next edit. */
@@ -362,59 +377,81 @@ public final class CompactionTask implements Task {
         return outcome != null;
     }
 
-    /**
-     * Returns the milliseconds until expiry may next give an idle store something to compact. Only
-     * the system clock is predictable; any other may stop or jump, and is polled.
-     *
-     * @param pickedMillis the time at which the picker found nothing to do
-     */
-    private long untilNextExpiry(Version version, long pickedMillis) {
-        if (!context.expiryClock().equals(context.clock())) {
-            boolean isPending = Picker.nextExpiryMillis(version, pickedMillis) != Picker.NEVER;
-            return isPending ? IDLE_MILLIS : Scheduler.UNTIL_WOKEN;
+    /** Returns how long the task may sleep when there is nothing to do. */
+    private long untilNextCheck(PickerInput input) {
+        if (!idle
+                || !input.garbage().isCurrent()
+                || !input.log().mayRoll()
+                || !active.wakeCompactionAfter(rate.sequence())) {
+            return CHECK_MILLIS;
         }
-        long nowMillis = context.clock().millis();
-        long expiryMillis = Picker.nextExpiryMillis(version, nowMillis);
-        return expiryMillis == Picker.NEVER
-                ? Scheduler.UNTIL_WOKEN
-                : Math.max(1, expiryMillis - nowMillis);
+        long shrink = input.log().untilShrinkMillis(rate.idleMillis());
+        long next = shrink == 0 ? Scheduler.UNTIL_WOKEN : shrink; // 0 if it has just failed
+        long expiryMillis = input.garbage().nextExpiryMillis();
+        if (expiryMillis == Garbage.NEVER) {
+            return next;
+        }
+        // Only the system clock is predictable; any other may stop or jump, and is polled.
+        long expiry =
+                context.expiryClock().equals(context.clock())
+                        ? expiryMillis - context.clock().millis()
+                        : 0;
+        return Math.min(next, Math.max(CHECK_MILLIS, expiry));
     }
 
     private long awaitSpace() throws IOException {
-        backlog = null;
-        backlogRequest = requests.get(); // all pending requests fail
-        waiters.fail(context.outOfSpace("a compaction"));
+        manual = null;
+        requests.fail(context.outOfSpace("a compaction"));
         if (!context.state().view().hasSealed()) {
             context.spaceWait().exhausted();
         }
         return CompactionContext.SPACE_RETRY_MILLIS;
     }
 
-    private boolean isIdle() {
-        long sequence = context.state().visibleSequence();
-        long now = context.scheduler().millis();
-        if (sequence != lastSequence) {
-            lastSequence = sequence;
-            changedMillis = now;
+    /**
+     * Takes the steps that are due even at full write speed, so that a store keeps up although it
+     * is only ever open briefly. They may write one step's worth, or more in proportion to what was
+     * appended since the open. What the task has written counts against that, so a store that was
+     * open for long owes nothing. Call it on an engine thread, after the tasks have stopped.
+     *
+     * @param flush flushes the log, if there is space for that
+     */
+    public void catchUpAtClose(Cleanup.Step flush) throws Exception {
+        manual = null;
+        long stepBytes = context.diskBudget().tools().shape().stepBytes();
+        long bytesMax =
+                Math.clamp(
+                        CLOSE_BYTES_PER_LOG_BYTE * appendedBytes.getAsLong(),
+                        stepBytes,
+                        CLOSE_STEPS_MAX * stepBytes);
+        Pressure pressure = Pressure.atFullSpeed(context.diskBudget().longestSegmentBytes());
+        boolean mayRoll = true;
+        while (context.state().visibleSequence() != openedSequence
+                && writtenBytes.get() < bytesMax
+                && context.diskBudget().hasSpaceToShrink()) {
+            context.show();
+            Garbage garbage = context.garbage().measure(true, Progress.free());
+            StepContext step = stepContext(Progress.free());
+            if (containment.isNeeded(step.version())) {
+                return;
+            }
+            PickerInput input = input(step, garbage, pressure);
+            Plan plan =
+                    step.tools()
+                            .picker()
+                            .pick(step.version(), mayRoll ? input : input.withoutRoll());
+            if (plan instanceof Plan.Flush) {
+                flush.run();
+                mayRoll = false;
+            } else if (Picker.isStuck(plan) || !execute(plan, step, pressure)) {
+                return;
+            }
         }
-        return now - changedMillis >= IDLE_MILLIS;
-    }
-
-    private boolean isCalm() {
-        long bytes = appendedBytes.getAsLong();
-        long now = context.scheduler().millis();
-        boolean little = bytes - secondBytes <= LITTLE_BYTES;
-        if (!little || now - secondMillis >= IDLE_MILLIS) {
-            calm = little;
-            secondMillis = now;
-            secondBytes = bytes;
-        }
-        return calm;
     }
 
     /** Fails all current and future callers of {@link #compact}. */
     public void abandon(Throwable reason) {
-        waiters.abandon(reason);
+        requests.abandon(reason);
     }
 
     public long steps() {

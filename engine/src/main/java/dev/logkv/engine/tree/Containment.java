@@ -136,6 +136,10 @@ final class Containment {
                 version.branch());
     }
 
+    boolean hasCorruptFiles() {
+        return !known.isEmpty();
+    }
+
     /** Returns whether there is a corrupt file, or a quarantine to end. */
     boolean isNeeded(Version version) {
         return !known.isEmpty() || Quarantine.bottomLevel(version) != Version.BOTTOM;

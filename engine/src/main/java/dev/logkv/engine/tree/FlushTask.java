@@ -87,14 +87,20 @@ public final class FlushTask implements Task {
         Faults.await(context.scheduler(), reached);
     }
 
-    /**
-     * Rolls to a short segment and flushes the log on the calling thread, if that frees an
-     * oversized segment and there is disk space for it. Call it on an engine thread, after the last
-     * write and after the tasks have stopped.
-     */
+    /** Calls {@link #flushAtClose} if that frees an oversized segment. */
     public void shrinkAtClose() throws IOException {
         context.show();
-        if (!active.isWorthShrinking() || !context.diskBudget().hasSpaceToShrink()) {
+        if (active.isWorthShrinking()) {
+            flushAtClose();
+        }
+    }
+
+    /**
+     * Rolls to a short segment and flushes the log on the calling thread, if there is disk space
+     * for it. Call it on an engine thread, after the last write and after the tasks have stopped.
+     */
+    public void flushAtClose() throws IOException {
+        if (active.isInDoubt() || !context.diskBudget().hasSpaceToShrink()) {
             return;
         }
         active.rollAtClose();

@@ -1,12 +1,10 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.compaction.Plan;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
-import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 
@@ -15,24 +13,13 @@ import java.util.function.LongSupplier;
  *
  * <p>A caller that checks the headroom withholds the writes that do not fit, so no refused writer
  * ever triggers a flush or a compaction. The query therefore takes that writer's place. The size of
- * the withheld write is unknown, so the effort depends on the headroom: the less is left, the more
- * often the memtable is flushed, the less a compaction needs to reclaim, and the more writers are
- * throttled meanwhile.
+ * the withheld write is unknown, so the effort depends on the headroom: the less is left, the less
+ * garbage the store tolerates, and the more writers are throttled while it is reclaimed.
  */
 public final class Headroom {
 
-    /**
-     * The interval between flushes when no headroom is left. It grows by as much for each segment
-     * of headroom, because every flush costs a new segment.
-     */
-    private static final long FLUSH_MILLIS = 250;
-
-    /**
-     * Limits compactions that may reclaim nothing, because the estimate of garbage misses a deleted
-     * value that is much larger than the average. With one segment of headroom, they rewrite tables
-     * at about this average rate, and with more at a proportionally lower one.
-     */
-    private static final long SPECULATIVE_BYTES_PER_MILLI = 16 << 10;
+    /** The least time between two wake-ups of the compaction task. */
+    private static final long WAKE_MILLIS = 250;
 
     /** While compactions run, writers are throttled below this many segments of headroom. */
     private static final int THROTTLED_SEGMENTS = 16;
@@ -49,14 +36,8 @@ public final class Headroom {
     /** Whether a query found the headroom low, and it has not recovered since. */
     private volatile boolean isWatched;
 
-    /** When a query last requested a flush. */
+    /** When a query last woke the compaction task. */
     private volatile long requestMillis;
-
-    /** The number of the newest segment that a query wants flushed, or -1. */
-    private volatile long requestedSegment = -1;
-
-    /** When the bottom level was last written. Confined to the compaction task. */
-    private long bottomMillis;
 
     /**
      * @param preparedBytes returns the size of the files that are ready to become log segments
@@ -73,7 +54,6 @@ public final class Headroom {
         this.preparedBytes = preparedBytes;
         this.scheduler = scheduler;
         this.compaction = compaction;
-        this.bottomMillis = scheduler.millis();
     }
 
     /** Returns the headroom in bytes, and requests reclamation if it is low. Thread-safe. */
@@ -81,9 +61,8 @@ public final class Headroom {
         long balance = balance();
         if (isLow(balance)) {
             long now = scheduler.millis();
-            if (!isWatched || now - requestMillis >= FLUSH_MILLIS * (1 + segments(balance))) {
+            if (!isWatched || now - requestMillis >= WAKE_MILLIS) {
                 requestMillis = now;
-                requestedSegment = active().header().number();
                 isWatched = true;
                 compaction.send();
             }
@@ -91,12 +70,8 @@ public final class Headroom {
         return Math.max(0, balance);
     }
 
-    /**
-     * Returns how many bytes a compaction must reclaim to be worthwhile: enough to double the
-     * headroom, or any amount if a speculative compaction is due. Returns 0 if no reclamation is
-     * requested.
-     */
-    long wantedBytes() throws IOException {
+    /** Returns the headroom, but at least 1, if a query has found it low; otherwise 0. */
+    long lowBytes() throws IOException {
         if (!isWatched) {
             return 0;
         }
@@ -105,8 +80,7 @@ public final class Headroom {
             isWatched = false;
             return 0;
         }
-        long pause = budget.tableBytes() / SPECULATIVE_BYTES_PER_MILLI * segments(balance);
-        return scheduler.millis() - bottomMillis >= pause ? 1 : balance;
+        return Math.max(1, balance);
     }
 
     /**
@@ -121,22 +95,9 @@ public final class Headroom {
         return DEBT_MAX * Math.clamp(1 - left, 0, 1);
     }
 
-    /** Notes that a compaction step has been executed. */
-    void executed(Plan plan) {
-        if (plan instanceof Plan.Rewrite
-                || (plan instanceof Plan.Merge merge && merge.target().level() == Version.BOTTOM)) {
-            bottomMillis = scheduler.millis();
-        }
-    }
-
-    /** Returns whether the active segment should be flushed, so that its deletions take effect. */
-    boolean wantsFlush() {
-        return isWatched && active().header().number() == requestedSegment;
-    }
-
     /** Returns the headroom, or a negative number if the reserved space is partly used. */
     private long balance() throws IOException {
-        Segment active = active();
+        Segment active = state.view().segments()[0];
         return budget.balance(active.capacity() - active.usedBytes() + preparedBytes.getAsLong());
     }
 
@@ -147,14 +108,5 @@ public final class Headroom {
      */
     private boolean isLow(long balance) {
         return balance < LogKV.BATCH_BYTES_MAX && balance < budget.storeBytes();
-    }
-
-    /** Returns the headroom in whole segments. */
-    private long segments(long balance) throws IOException {
-        return Math.max(0, balance) / budget.longestSegmentBytes();
-    }
-
-    private Segment active() {
-        return state.view().segments()[0];
     }
 }

@@ -6,10 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Futures of callers that wait for a background task to reach a number, such as a segment or
- * request number. Thread-safe.
- */
+/** Futures of callers that wait for a background task to reach a segment number. Thread-safe. */
 final class Waiters {
 
     private record Waiter(long number, CompletableFuture<@Nullable Void> future) {}
@@ -34,21 +31,9 @@ final class Waiters {
         take(isReached).forEach(waiter -> waiter.future().complete(null));
     }
 
-    /**
-     * Completes the futures whose number has been reached; exceptionally, if {@code failure} is not
-     * null.
-     */
-    void finish(LongPredicate isReached, @Nullable Throwable failure) {
-        if (failure == null) {
-            reached(isReached);
-        } else {
-            take(isReached).forEach(waiter -> waiter.future().completeExceptionally(failure));
-        }
-    }
-
     /** Fails all current waiters; later ones are not affected. */
     void fail(Throwable reason) {
-        finish(_ -> true, reason);
+        take(_ -> true).forEach(waiter -> waiter.future().completeExceptionally(reason));
     }
 
     /** Fails all current and future waiters. */

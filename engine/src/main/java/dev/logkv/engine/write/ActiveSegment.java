@@ -10,9 +10,7 @@ import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadState;
-import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
-import dev.logkv.engine.task.Task;
 import dev.logkv.engine.write.SegmentSupply.Purpose;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -31,14 +29,6 @@ public final class ActiveSegment {
 
     /** Replaces {@link #MEMTABLES_IN_BUDGET} while a budget shared by several stores runs short. */
     private static final long SHARES_IN_BUDGET = 64;
-
-    /**
-     * Idle time before a long, empty segment is replaced by a short one. Long enough that a bursty
-     * writer does not start again with short segments.
-     */
-    private static final long SHRINK_MILLIS = 60_000;
-
-    private static final long RETRY_MILLIS = 1_000;
 
     /** The longest segment that counts as small, as in a store with little data. */
     private static final long RESTING_BYTES_MAX = 1 << 20;
@@ -88,8 +78,8 @@ public final class ActiveSegment {
     /** Whether the memtable is full, so that the next record must go into a new segment. */
     boolean isIndexFull;
 
-    /** Whether the compaction task may be asleep, and must be woken for a range deletion. */
-    boolean isCompactionIdle;
+    /** Whether the compaction task may be asleep, and must be woken at the next write. */
+    private boolean isCompactionIdle;
 
     /** Whether the sync task is asleep until the next write. */
     private boolean isResting;
@@ -109,8 +99,8 @@ public final class ActiveSegment {
      * @param lock the write lock
      * @param sync wakes the sync task at the first write after {@link #rest}
      * @param flush wakes the flush task when a memtable is sealed
-     * @param merges wakes the compaction task when the segment has enough data for {@link
-     *     #compactWhenIdle}
+     * @param merges wakes the compaction task at the first write after {@link
+     *     #wakeCompactionAfter}, and when the next segment is due
      * @param ahead triggers the {@link PagePrefaulter}
      */
     public ActiveSegment(
@@ -172,14 +162,12 @@ public final class ActiveSegment {
     double look(long syncedWrites) {
         Segment active = log.active();
         long used = active.usedBytes();
-        // A range deletion can make a flush worthwhile however little was written.
-        boolean mustWakeCompaction = isCompactionIdle && memtable.hasRangeDeletions();
         if (isResting
-                || mustWakeCompaction
+                || isCompactionIdle
                 || used >= Math.min(prepareAt, Math.min(paceAt, aheadAt))) {
             StackHeadroom.check(); // a half-delivered wake-up would never run its task
         }
-        if (mustWakeCompaction) {
+        if (isCompactionIdle) {
             merges.send();
             isCompactionIdle = false;
         }
@@ -272,22 +260,85 @@ public final class ActiveSegment {
     }
 
     /**
-     * Like {@link #seal}, but continues in a short segment, and also replaces an oversized empty
-     * one. Further writes return to full-size segments with the next roll.
+     * Like {@link #seal}, but always continues in a new file, which is short. Neither it nor a
+     * later segment contains bytes of an earlier one. Further writes return to full-size segments
+     * with the next roll.
      */
     public long sealAndShrink() {
         lock.lock();
         try {
             checkWritable();
-            if (memtable.entries() > 0 || isOversized(log.active())) {
-                rollToShort();
+            try {
+                roll(Purpose.REST, clock.millis());
+            } catch (LogKVException.OutOfSpace e) {
+                roll(Purpose.FLUSH, clock.millis()); // may use the reserved space
             }
             return log.active().header().number();
-        } catch (LogKVException.OutOfSpace e) {
-            return seal(); // may use the reserved space
         } finally {
             lock.unlock();
         }
+    }
+
+    /** The result of {@link #trySeal}. */
+    public enum Attempt {
+        DONE,
+
+        /** The write lock is held, or the next segment is being prepared. */
+        SOON,
+
+        /** There is nothing to seal or no space for another segment, or writes have ended. */
+        IMPOSSIBLE
+    }
+
+    /**
+     * Seals the active segment for background maintenance. Takes the write lock only if it is free,
+     * and has the next segment prepared first, so that no writer waits.
+     *
+     * @param shrinks whether to continue in a short segment instead, for an idle store
+     */
+    public Attempt trySeal(boolean shrinks) {
+        if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
+            return Attempt.SOON;
+        }
+        try {
+            if ((memtable.entries() == 0 && !shrinks) || inDoubt || !health.takesWrites()) {
+                return Attempt.IMPOSSIBLE;
+            }
+            SegmentSupply.Sealing sealing =
+                    shrinks ? SegmentSupply.Sealing.POSSIBLE : supply.prepareToSeal();
+            if (sealing != SegmentSupply.Sealing.POSSIBLE) {
+                return sealing == SegmentSupply.Sealing.SOON ? Attempt.SOON : Attempt.IMPOSSIBLE;
+            }
+            roll(shrinks ? Purpose.REST : Purpose.FLUSH, clock.millis());
+            return Attempt.DONE;
+        } catch (LogKVException.OutOfSpace e) {
+            return Attempt.IMPOSSIBLE; // the next writer gets the error
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Makes the next writer wake the compaction task. Takes the write lock only if it is free.
+     *
+     * @return false if the lock is held, or there has been a write after the given sequence number
+     */
+    public boolean wakeCompactionAfter(long sequence) {
+        if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
+            return false;
+        }
+        try {
+            isCompactionIdle = true;
+            lookAt = 0;
+            return state.visibleSequence() == sequence;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether an error has interrupted a write. Call it after the last write. */
+    public boolean isInDoubt() {
+        return inDoubt;
     }
 
     /**
@@ -296,9 +347,8 @@ public final class ActiveSegment {
      * after the last write.
      */
     public boolean isWorthShrinking() {
-        return !inDoubt
-                && Arrays.stream(state.view().segments())
-                        .anyMatch(segment -> isOversized(segment) && !isSmallAndUsed(segment));
+        return Arrays.stream(state.view().segments())
+                .anyMatch(segment -> isOversized(segment) && !isSmallAndUsed(segment));
     }
 
     /**
@@ -316,85 +366,6 @@ public final class ActiveSegment {
 
     private static boolean isOversized(Segment segment) {
         return SegmentSizes.isOversized(segment.capacity(), segment.usedBytes());
-    }
-
-    /**
-     * Does maintenance on an idle store. Takes the write lock, and asks to be retried if it is
-     * held.
-     *
-     * <p>Seals the segment if it has enough data, because tables are faster to read and need no
-     * replay at the next open. Later, if the active segment is long and empty, rolls to a short one
-     * with a small memtable.
-     *
-     * @param restMillis how long the store has been idle
-     * @return milliseconds until the next call, see {@link Task#run}
-     */
-    public long compactWhenIdle(long restMillis) {
-        if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
-            return RETRY_MILLIS;
-        }
-        try {
-            if (inDoubt || !health.takesWrites()) {
-                return Scheduler.UNTIL_WOKEN;
-            }
-            isCompactionIdle = restMillis >= RETRY_MILLIS;
-            return prepareAt == Long.MAX_VALUE ? sealWhenIdle() : shrink(restMillis);
-        } catch (LogKVException.OutOfSpace e) {
-            return Scheduler.UNTIL_WOKEN; // the next writer gets the error
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private long sealWhenIdle() {
-        if (!supply.isReady()) {
-            return RETRY_MILLIS;
-        }
-        roll(Purpose.FLUSH, clock.millis());
-        return Scheduler.UNTIL_WOKEN;
-    }
-
-    private long shrink(long restMillis) {
-        if (memtable.entries() > 0 || !isOversized(log.active())) {
-            return Scheduler.UNTIL_WOKEN;
-        }
-        if (restMillis < SHRINK_MILLIS) {
-            return SHRINK_MILLIS - restMillis;
-        }
-        rollToShort();
-        return Scheduler.UNTIL_WOKEN;
-    }
-
-    private void rollToShort() {
-        roll(Purpose.REST, clock.millis());
-        sync.send(); // the sync task fsyncs the new header, then sleeps
-    }
-
-    /**
-     * Seals the segment because a writer has run out of disk space. The data that the segment
-     * overwrites or deletes can be reclaimed only after it is flushed. Takes the write lock if it
-     * is free.
-     *
-     * @return whether to check again soon: a flush is now or soon possible, or the lock is held
-     */
-    public boolean sealForSpace() {
-        if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
-            return true;
-        }
-        try {
-            if (memtable.entries() == 0 || inDoubt || !health.takesWrites()) {
-                return false;
-            }
-            SegmentSupply.Sealing sealing = supply.prepareToSeal();
-            if (sealing == SegmentSupply.Sealing.POSSIBLE) {
-                roll(Purpose.FLUSH, clock.millis());
-            }
-            return sealing != SegmentSupply.Sealing.WITHOUT_SPACE;
-        } catch (LogKVException.OutOfSpace e) {
-            return false;
-        } finally {
-            lock.unlock();
-        }
     }
 
     /** Adds the tables of a bulk load to the store. */
@@ -461,6 +432,9 @@ public final class ActiveSegment {
                                 : log.capacityNeeded(),
                         purpose);
         rollTo(next, now);
+        if (purpose == Purpose.REST) {
+            sync.send(); // the sync task fsyncs the new header, then sleeps
+        }
         rollStallNanosMax = Math.max(rollStallNanosMax, System.nanoTime() - began);
     }
 

@@ -5,7 +5,6 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.BlankSegment;
 import dev.logkv.engine.log.SegmentHeader;
-import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
@@ -59,7 +58,7 @@ public final class SegmentSupply implements Task {
 
         /**
          * For an idle, compacted or closing store: a short segment with a small memtable is enough.
-         * A longer prepared segment or spare file is deleted.
+         * It is a new file, and no earlier one is recycled after it.
          */
         REST,
 
@@ -236,9 +235,7 @@ public final class SegmentSupply implements Task {
     }
 
     private static boolean fits(Ready prepared, long capacity, Purpose purpose) {
-        long length = prepared.segment().capacity();
-        return length >= capacity
-                && (purpose != Purpose.REST || length <= SegmentSizes.FIRST_BYTES);
+        return purpose != Purpose.REST && prepared.segment().capacity() >= capacity;
     }
 
     private Ready awaitAsWriter(CompletableFuture<Ready> next) {
@@ -347,11 +344,7 @@ public final class SegmentSupply implements Task {
                 delete(unfit);
             }
             if (wanted.purpose() == Purpose.REST) {
-                // A recycled file could be as long as the segment that is being replaced.
-                if (usual.bytes() > SegmentSizes.FIRST_BYTES) {
-                    finished.wants(Long.MAX_VALUE);
-                }
-                finished.deleteOversizedSpare();
+                finished.stopRecyclingBefore(number);
             }
             Ready met =
                     prepared != null

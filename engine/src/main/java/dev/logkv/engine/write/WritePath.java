@@ -222,9 +222,7 @@ public final class WritePath {
 
     /** Runs the periodic segment check if it is due, see {@link ActiveSegment#look}. */
     double look() {
-        boolean isDue =
-                log.active().usedBytes() >= active.lookAt
-                        || (active.isCompactionIdle && active.memtable.hasRangeDeletions());
+        boolean isDue = log.active().usedBytes() >= active.lookAt;
         return isDue ? active.look(syncedWrites.get()) : 0;
     }
 

@@ -7,7 +7,6 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
-import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.task.Signal;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -75,6 +74,9 @@ public final class FinishedSegments {
 
     /** Minimum size of a spare. Volatile instead of guarded, because writers must not block. */
     private volatile long wantedBytes;
+
+    /** The number of the first segment whose file may be recycled. */
+    private long firstRecycled;
 
     /** When to reevaluate which files are kept. */
     private long dueMillis = NEVER;
@@ -269,7 +271,8 @@ public final class FinishedSegments {
     }
 
     private boolean isOfUse(Finished file) throws IOException {
-        return file.bytes() >= wantedBytes
+        return file.number() >= firstRecycled
+                && file.bytes() >= wantedBytes
                 && file.bytes() <= bytesMax
                 && directory.freeBytes() >= freeSpaceFloor + SEGMENTS_FREE * file.bytes()
                 && directory.links(file.name()) == 1; // otherwise a copy of the store shares it
@@ -405,11 +408,15 @@ public final class FinishedSegments {
         deleteSpare();
     }
 
-    /** Like {@link #deleteSpare}, but keeps a short one. */
-    public void deleteOversizedSpare() throws IOException {
-        if (SegmentSizes.isOversized(spareBytes(), 0)) {
-            deleteSpare();
+    /**
+     * Deletes the spare, and never recycles the file of a segment before the given one. A recycled
+     * file keeps its length, and its stale records until they are overwritten.
+     */
+    public void stopRecyclingBefore(long number) throws IOException {
+        synchronized (this) {
+            firstRecycled = number;
         }
+        deleteSpare();
     }
 
     /** Deletes the spare, unless there is none or a hold covers it. */

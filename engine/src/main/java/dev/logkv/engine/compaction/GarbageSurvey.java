@@ -1,0 +1,237 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.entry.SampledEntry;
+import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.memtable.Memtable;
+import dev.logkv.engine.memtable.MemtableSampler;
+import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.TableSampler;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the {@link Garbage} of a store by sampling. Not thread-safe.
+ *
+ * <p>Each table is sampled once, by bytes and together with the values that it points to. {@link
+ * Liveness} then checks the sampled entries against newer runs, the memtables, the clock and the
+ * snapshots. That one check covers overwrites, both kinds of deletion and expiry, flushed or not.
+ * Since every sampled entry stands for the same number of bytes, the error is a fraction of the
+ * table's size, however uneven the values are. Nothing is stored: after a restart, the same files
+ * give the same result.
+ *
+ * <p>The work of one call is limited, so a large store takes several. A table keeps its last result
+ * meanwhile. That is a lower bound, because garbage stays garbage.
+ */
+public final class GarbageSurvey {
+
+    /** The size of the whole sample, unless the limits for a table change it. */
+    private static final int STORE_SAMPLE = 1_024;
+
+    private static final int TABLE_SAMPLE_MIN = 16;
+    private static final int TABLE_SAMPLE_MAX = 256;
+    private static final int MEMTABLE_SAMPLE = 64;
+
+    /** The number of sampled entries that one call checks. */
+    private static final int CHECKS_MAX = 16_384;
+
+    /** Drawing an entry, which may read from disk, counts as this many checks. */
+    private static final int CHECKS_PER_DRAW = 4;
+
+    /** How long a result is used although there have been writes, unless one was flushed. */
+    private static final long RESULT_MILLIS = 1_000;
+
+    /**
+     * The state of a store to measure.
+     *
+     * @param tables returns the open table with a given number
+     * @param memtables the memtables that follow the version
+     * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest visible
+     *     sequence number
+     * @param nowMillis the time against which expiry is checked
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Subject(
+            Version version,
+            LongFunction<Table> tables,
+            List<Memtable> memtables,
+            long[] snapshots,
+            long nowMillis) {}
+
+    /** What a result depends on, apart from its table and the clock. */
+    private record Basis(long log, int quarantinedRuns, List<Long> snapshots) {}
+
+    /** A table's sample and last result. */
+    private static final class Measured {
+        @Nullable List<SampledEntry> sample;
+        TableGarbage garbage = TableGarbage.NONE;
+        @Nullable Basis basis;
+        long cutEntries;
+        long expiryFromMillis;
+        long nextExpiryMillis = Garbage.NEVER;
+        long millis = Long.MIN_VALUE;
+    }
+
+    private record Stale(Run run, TableMeta meta, Measured measured) {}
+
+    private final long hashSeed;
+    private Map<Long, Measured> tables = Map.of();
+
+    public GarbageSurvey(long hashSeed) {
+        this.hashSeed = hashSeed;
+    }
+
+    /**
+     * Measures the tables whose results are out of date, oldest result first.
+     *
+     * @param millis the time of a monotonic clock
+     * @param isUrgent whether even recent results must account for the latest writes
+     */
+    public Garbage measure(Subject subject, long millis, boolean isUrgent, Progress progress) {
+        Basis basis =
+                new Basis(
+                        subject.version().log().number(),
+                        Quarantine.runs(subject.version()).size(),
+                        Arrays.stream(subject.snapshots()).boxed().toList());
+        List<Stale> stale = findStale(subject, basis);
+        Liveness liveness = new Liveness(subject, hashSeed);
+        long storeBytes =
+                new Tree(subject.version())
+                        .tables().stream().mapToLong(GarbageSurvey::weightOf).sum();
+        int checks = 0;
+        int updated = 0;
+        for (Stale table : stale) {
+            Measured measured = table.measured();
+            Basis before = measured.basis;
+            boolean isFlushed = before == null || before.log() != basis.log();
+            boolean isDue =
+                    isUrgent
+                            || isFlushed
+                            || measured.cutEntries != table.meta().cutEntries()
+                            || millis - measured.millis >= RESULT_MILLIS;
+            if (isDue && checks < CHECKS_MAX && !progress.isStopped()) {
+                checks += update(table, subject, liveness, storeBytes);
+                measured.basis = basis;
+                measured.millis = millis;
+                updated++;
+            } else if (isFlushed) {
+                measured.garbage = measured.garbage.afterFlush();
+            }
+        }
+        return result(subject, liveness, updated == stale.size());
+    }
+
+    /** Forgets the tables that are gone, and returns those whose results are out of date. */
+    private List<Stale> findStale(Subject subject, Basis basis) {
+        Map<Long, Measured> listed = new HashMap<>();
+        List<Stale> stale = new ArrayList<>();
+        for (Run run : Quarantine.activeRuns(subject.version())) {
+            for (TableMeta meta : run.tables()) {
+                Measured measured = tables.get(meta.number());
+                measured = measured == null ? new Measured() : measured;
+                listed.put(meta.number(), measured);
+                if (!basis.equals(measured.basis)
+                        || measured.cutEntries != meta.cutEntries()
+                        || subject.nowMillis() < measured.expiryFromMillis
+                        || subject.nowMillis() >= measured.nextExpiryMillis) {
+                    stale.add(new Stale(run, meta, measured));
+                }
+            }
+        }
+        tables = listed;
+        // New tables are shuffled, so that the first ones are typical of the rest.
+        stale.sort(
+                Comparator.<Stale>comparingLong(table -> table.measured().millis)
+                        .thenComparingLong(table -> Long.reverse(table.meta().number())));
+        return stale;
+    }
+
+    /** Measures one table, and returns the number of checks that this counts as. */
+    private int update(Stale stale, Subject subject, Liveness liveness, long storeBytes) {
+        TableMeta meta = stale.meta();
+        Measured measured = stale.measured();
+        List<SampledEntry> known = measured.sample;
+        long share = (long) ((double) STORE_SAMPLE * weightOf(meta) / storeBytes);
+        int count = Math.clamp(share, TABLE_SAMPLE_MIN, TABLE_SAMPLE_MAX);
+        List<SampledEntry> sample =
+                known != null
+                        ? known
+                        : ifReadable(
+                                () ->
+                                        TableSampler.sample(
+                                                subject.tables().apply(meta.number()), count),
+                                List.of());
+        measured.sample = sample;
+        measured.garbage =
+                ifReadable(() -> liveness.of(stale.run(), meta, sample), TableGarbage.NONE);
+        measured.cutEntries = meta.cutEntries();
+        boolean expires = meta.properties().expiring() > 0;
+        measured.expiryFromMillis = expires ? subject.nowMillis() : Long.MIN_VALUE;
+        long lastExpiry = meta.properties().expiryMaxMillis();
+        measured.nextExpiryMillis =
+                Math.min(
+                        nextExpiry(sample, subject.nowMillis()),
+                        expires && lastExpiry > subject.nowMillis() ? lastExpiry : Garbage.NEVER);
+        return sample.size() * (known == null ? CHECKS_PER_DRAW : 1);
+    }
+
+    private Garbage result(Subject subject, Liveness liveness, boolean isCurrent) {
+        Map<Long, TableGarbage> garbage = new HashMap<>();
+        long nextExpiry = Garbage.NEVER;
+        for (Map.Entry<Long, Measured> table : tables.entrySet()) {
+            if (table.getValue().sample != null) {
+                garbage.put(table.getKey(), table.getValue().garbage);
+                nextExpiry = Math.min(nextExpiry, table.getValue().nextExpiryMillis);
+            }
+        }
+        long visible = subject.snapshots()[subject.snapshots().length - 1];
+        long logBytes = 0;
+        for (Memtable memtable : subject.memtables()) {
+            List<SampledEntry> sample =
+                    ifReadable(
+                            () -> MemtableSampler.sample(memtable, visible, MEMTABLE_SAMPLE),
+                            List.of());
+            logBytes += ifReadable(() -> liveness.ofLog(sample), 0L);
+            nextExpiry = Math.min(nextExpiry, nextExpiry(sample, subject.nowMillis()));
+        }
+        return new Garbage(garbage, HiddenTables.of(subject), logBytes, nextExpiry, isCurrent);
+    }
+
+    private static long nextExpiry(List<SampledEntry> sample, long nowMillis) {
+        long next = Garbage.NEVER;
+        for (SampledEntry entry : sample) {
+            next = entry.expiryMillis() > nowMillis ? Math.min(next, entry.expiryMillis()) : next;
+        }
+        return next;
+    }
+
+    /** Returns the size of a table's file and of the values that it points to. */
+    static long weightOf(TableMeta table) {
+        return table.properties().fileBytes()
+                + table.references().stream().mapToLong(ValueReference::bytes).sum();
+    }
+
+    /** Ignores unreadable data: the read, flush or compaction that needs it reports the error. */
+    private static <T> T ifReadable(Supplier<T> reader, T otherwise) {
+        try {
+            return MappedReads.settled(reader);
+        } catch (LogKVException.Corruption
+                | UncheckedIOException
+                | IndexOutOfBoundsException
+                | InternalError _) {
+            return otherwise;
+        }
+    }
+}

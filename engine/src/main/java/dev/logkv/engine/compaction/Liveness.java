@@ -1,0 +1,110 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.compaction.TableGarbage.Bytes;
+import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.SampledEntry;
+import dev.logkv.engine.memtable.Memtable;
+import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.TableSampler;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import java.util.List;
+import java.util.function.LongFunction;
+
+/**
+ * Decides which sampled entries are garbage, by looking up their keys in newer data. An entry
+ * counts only if {@link Retention} would drop it. So a rewrite always removes the garbage that
+ * caused it, and rewriting terminates.
+ */
+final class Liveness {
+
+    private final Version version;
+    private final LongFunction<Table> tables;
+    private final List<Memtable> memtables;
+    private final long hashSeed;
+    private final Stripes stripes;
+    private final long nowMillis;
+
+    Liveness(GarbageSurvey.Subject subject, long hashSeed) {
+        this.version = subject.version();
+        this.tables = subject.tables();
+        this.memtables = subject.memtables();
+        this.hashSeed = hashSeed;
+        this.stripes = new Stripes(subject.snapshots());
+        this.nowMillis = subject.nowMillis();
+    }
+
+    /** Returns the garbage of a table, given a sample of it. */
+    TableGarbage of(Run run, TableMeta meta, List<SampledEntry> sample) {
+        TableProperties properties = meta.properties();
+        Table table = tables.apply(meta.number());
+        RunLookup newer = RunLookup.above(run, version, tables).overlapping(meta);
+        boolean hasVersions = properties.deadBytes() > 0 || properties.rangeDeletions() > 0;
+        boolean keepsTombstones = Picker.overlapsAny(Quarantine.runs(version), meta);
+        long cut = properties.fileBytes() - meta.liveBytes();
+        boolean dropsDeletions = !keepsTombstones && stripes.of(properties.sequenceMax()) == 0;
+        long deletions = dropsDeletions ? TableSampler.rangeDeletionBytes(table) : 0;
+        Bytes own = new Bytes(Math.min(cut + deletions, properties.fileBytes()), 0);
+        Bytes shadowed = Bytes.NONE;
+        Bytes unflushed = Bytes.NONE;
+        for (SampledEntry entry : sample) {
+            int stripe = stripes.of(entry.sequence());
+            if (stripe == stripes.count() || entry.key().compareTo(meta.first()) < 0) {
+                continue;
+            }
+            long snapshot = stripes.end(stripe);
+            if (hasVersions
+                    && RunLookup.newestIn(table, entry.key(), snapshot) > entry.sequence()) {
+                own = own.plus(bytes(entry, entry.bytes()));
+                continue;
+            }
+            long dead = 0;
+            if (entry.expiryMillis() <= nowMillis) {
+                dead = stripe == 0 && !keepsTombstones ? entry.bytes() : entry.valueBytes();
+                own = own.plus(bytes(entry, dead));
+            }
+            if (dead < entry.bytes() && newer.hides(entry.key(), snapshot)) {
+                shadowed = shadowed.plus(bytes(entry, entry.bytes() - dead));
+            } else if (dead < entry.bytes() && isHiddenByMemtable(entry, snapshot)) {
+                unflushed = unflushed.plus(bytes(entry, entry.bytes() - dead));
+            }
+        }
+        return new TableGarbage(own, shadowed, unflushed);
+    }
+
+    /** Returns the garbage in the log, given a sample of a memtable. */
+    long ofLog(List<SampledEntry> sample) {
+        long bytes = 0;
+        for (SampledEntry entry : sample) {
+            if (isHiddenByMemtable(entry, stripes.end(stripes.of(entry.sequence())))) {
+                bytes += entry.bytes();
+            } else if (entry.expiryMillis() <= nowMillis) {
+                bytes += entry.valueBytes();
+            }
+        }
+        return bytes;
+    }
+
+    private boolean isHiddenByMemtable(SampledEntry entry, long snapshot) {
+        BucketKey key = entry.key();
+        long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
+        long sequence = entry.sequence();
+        for (Memtable memtable : memtables) {
+            if (memtable.findSequence(hash, key.bucket(), key.key(), snapshot) > sequence
+                    || (memtable.hasRangeDeletions()
+                            && memtable.rangeDeletions()
+                                            .covering(key.bucket(), key.key(), sequence, snapshot)
+                                    > sequence)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Bytes bytes(SampledEntry entry, long bytes) {
+        return entry.isSeparated() ? new Bytes(0, bytes) : new Bytes(bytes, 0);
+    }
+}

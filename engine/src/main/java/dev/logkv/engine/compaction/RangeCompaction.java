@@ -1,0 +1,87 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.engine.compaction.Plan.TableOfRun;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import dev.logkv.engine.version.VersionChange;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The scope of a manual compaction of one key range. A round always starts at the first key of its
+ * runs, so it cannot serve a range. Instead, each table that overlaps the range is {@linkplain
+ * Plan.Sweep swept} in place. The oldest run goes first, so that tombstones find nothing left to
+ * shadow.
+ *
+ * @param span the key range
+ * @param tables the numbers of the tables that are left to sweep
+ * @param segments ids of the value segments that those tables pointed to
+ * @param hadTurn whether the last step was a sweep
+ */
+public record RangeCompaction(KeySpan span, Set<Long> tables, Set<Long> segments, boolean hadTurn) {
+
+    static RangeCompaction of(Version version, KeySpan span) {
+        List<TableMeta> tables = within(span, new Tree(version).tables()).toList();
+        return new RangeCompaction(
+                span,
+                tables.stream().map(TableMeta::number).collect(Collectors.toUnmodifiableSet()),
+                tables.stream()
+                        .flatMap(table -> table.references().stream())
+                        .map(ValueReference::segment)
+                        .collect(Collectors.toUnmodifiableSet()),
+                false);
+    }
+
+    /** Returns the next table to sweep. */
+    Optional<TableOfRun> next(Version version) {
+        for (Run run : Quarantine.activeRuns(version).reversed()) {
+            for (TableMeta table : run.overlapping(span.from(), span.to())) {
+                if (tables.contains(table.number())) {
+                    return Optional.of(new TableOfRun(run.id(), table.number()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns this scope after a step. If another step has compacted some of its tables, the output
+     * takes their place, unless no upper table is left that could shadow entries there.
+     */
+    RangeCompaction after(Plan plan, Version before, Outcome outcome) {
+        Set<Long> left = new HashSet<>(tables);
+        Set<Long> moreSegments = new HashSet<>(segments);
+        if (plan instanceof Plan.Sweep(TableOfRun table)) {
+            left.remove(table.number());
+        } else if (outcome.edit().changes().stream().anyMatch(this::consumes)
+                && new Tree(before)
+                        .upperTables().stream()
+                                .anyMatch(table -> tables.contains(table.number()))) {
+            within(span, outcome.tables()).forEach(table -> left.add(table.number()));
+            outcome.segments().forEach(segment -> moreSegments.add(segment.id()));
+        }
+        return new RangeCompaction(span, left, moreSegments, plan instanceof Plan.Sweep);
+    }
+
+    private boolean consumes(VersionChange change) {
+        return (change instanceof VersionChange.RemoveTable(long _, long number)
+                        && tables.contains(number))
+                || (change instanceof VersionChange.CutTable cut && tables.contains(cut.number()));
+    }
+
+    private static Stream<TableMeta> within(KeySpan span, List<TableMeta> tables) {
+        return tables.stream()
+                .filter(
+                        table ->
+                                !span.isEmpty()
+                                        && table.first().compareTo(span.to()) < 0
+                                        && table.last().compareTo(span.from()) >= 0);
+    }
+}

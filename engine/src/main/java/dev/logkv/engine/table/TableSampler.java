@@ -1,0 +1,165 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.SampledEntry;
+import dev.logkv.engine.entry.Strata;
+import dev.logkv.engine.entry.ValueReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Draws a byte-weighted sample of a table and of the values that it points to. It reads about one
+ * block per sampled entry, and more only if a few large values make up most of the value bytes. Not
+ * thread-safe.
+ */
+public final class TableSampler {
+
+    /** Values that take less than the table's size divided by this are not worth a search. */
+    private static final int NEGLIGIBLE_PART = 64;
+
+    /** The values in some blocks may misjudge the known total by that total divided by this. */
+    private static final int ERROR_PART = 4;
+
+    /** One value may stand for at most the total divided by this, unless all blocks are read. */
+    private static final int LARGEST_PART = 8;
+
+    /** The factor by which each further search for values reads more blocks. */
+    private static final int GROWTH = 4;
+
+    private final TableFooter footer;
+    private final BlockIndex index;
+    private final TableContents contents;
+    private final BlockCursor cursor;
+    private final SplittableRandom random;
+
+    private TableSampler(Table table) {
+        table.contents().verifyIndex();
+        this.footer = table.footer();
+        this.index = table.contents().index();
+        // Separate contents, so that readers still verify each block at their first access.
+        this.contents = table.contentsWith(index);
+        this.cursor = new BlockCursor(contents);
+        this.random = new SplittableRandom(table.hashSeed() ^ table.number());
+    }
+
+    /**
+     * Samples a table. The weights add up to the size of its file without the range tombstones, and
+     * the size of its values.
+     *
+     * @param count the number of entries to draw from the file, and again from the values
+     * @throws LogKVException.Corruption if a block is corrupt
+     */
+    public static List<SampledEntry> sample(Table table, int count) {
+        if (table.properties().entries() == 0) {
+            return List.of();
+        }
+        TableSampler sampler = new TableSampler(table);
+        List<SampledEntry> sample = sampler.ofFile(count);
+        sample.addAll(sampler.ofValues(count));
+        return List.copyOf(sample);
+    }
+
+    /** Returns the bytes of a table's file that its range tombstones take. */
+    public static long rangeDeletionBytes(Table table) {
+        TableProperties properties = table.properties();
+        return properties.entries() == 0 ? properties.fileBytes() : table.footer().deletionsBytes();
+    }
+
+    private List<SampledEntry> ofFile(int count) {
+        int last = index.blocks() - 1;
+        long start = index.offset(0);
+        double storedBytes = index.offset(last) + index.storedBytes(last) - start;
+        long weight = (footer.properties().fileBytes() - footer.deletionsBytes()) / count;
+        Strata offsets = new Strata(storedBytes / count, random);
+        List<SampledEntry> sample = new ArrayList<>();
+        while (offsets.next() < storedBytes) {
+            int block = blockAt(start + (long) offsets.next());
+            double end = block == last ? storedBytes : index.offset(block + 1) - start;
+            addFromBlock(block, offsets.takeBefore(end), weight, sample);
+        }
+        return sample;
+    }
+
+    private int blockAt(long offset) {
+        int low = 0;
+        int high = index.blocks() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (index.offset(middle) <= offset) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private void addFromBlock(int block, int count, long weight, List<SampledEntry> sample) {
+        contents.loadBlock(block);
+        double total = 0;
+        for (cursor.enter(block); cursor.next(); ) {
+            total += SampledEntry.sizeOf(cursor.operation());
+        }
+        Strata points = new Strata(total / count, random);
+        long position = 0;
+        for (cursor.enter(block); points.next() < total && cursor.next(); ) {
+            position += SampledEntry.sizeOf(cursor.operation());
+            int hits = points.takeBefore(position);
+            if (hits > 0) {
+                sample.add(
+                        SampledEntry.inline(cursor.operation(), cursor.sequence(), hits * weight));
+            }
+        }
+    }
+
+    /** Searches more and more blocks, until their values account for the known total. */
+    private List<SampledEntry> ofValues(int count) {
+        TableProperties properties = footer.properties();
+        long total = properties.references().stream().mapToLong(ValueReference::bytes).sum();
+        List<SampledEntry> sample = List.of();
+        if (total > properties.fileBytes() / NEGLIGIBLE_PART) {
+            for (long blocks = count; sample.isEmpty(); blocks *= GROWTH) {
+                sample = ofValues(count, total, (int) Math.min(blocks, index.blocks()));
+                if (blocks >= index.blocks()) {
+                    break;
+                }
+            }
+        }
+        return sample;
+    }
+
+    /** Samples the values in a number of blocks; returns none if they are not representative. */
+    private List<SampledEntry> ofValues(int count, long total, int blocks) {
+        double factor = (double) index.blocks() / blocks;
+        Strata places = new Strata(factor, random);
+        Strata points = new Strata((double) total / count, random);
+        List<SampledEntry> sample = new ArrayList<>();
+        double found = 0;
+        double largest = 0;
+        while (places.next() < index.blocks()) {
+            int block = (int) places.next();
+            double weight = factor * places.takeBefore(block + 1);
+            contents.loadBlock(block);
+            for (cursor.enter(block); cursor.next(); ) {
+                Operation operation = cursor.operation();
+                if (operation.isSeparated()) {
+                    found += weight * operation.wholeBytes();
+                    largest = Math.max(largest, weight * operation.wholeBytes());
+                    int hits = points.takeBefore(found);
+                    if (hits > 0) {
+                        long bytes = hits * total / count;
+                        sample.add(SampledEntry.separated(operation, cursor.sequence(), bytes));
+                    }
+                }
+            }
+        }
+        boolean isRepresentative =
+                Math.abs(found - total) * ERROR_PART <= total && largest * LARGEST_PART <= total;
+        double scale = (double) total / sample.stream().mapToLong(SampledEntry::bytes).sum();
+        return isRepresentative || blocks == index.blocks()
+                ? sample.stream().map(entry -> entry.scaled(scale)).toList()
+                : List.of();
+    }
+}

@@ -1,0 +1,158 @@
+package dev.logkv.engine.tree;
+
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.task.Signal;
+import dev.logkv.engine.write.Faults;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queue of manual compactions, between their callers and the compaction task, which serves them
+ * one at a time. Thread-safe.
+ */
+final class CompactionRequests {
+
+    /** The longest time between two calls of a listener. */
+    private static final long REPORT_MILLIS = 200;
+
+    /** One manual compaction. */
+    static final class Request {
+
+        /** Counts from 1. */
+        final long number;
+
+        /** The keys to compact, or null for a full compaction. */
+        final @Nullable KeySpan span;
+
+        private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+
+        /** Completes at the next progress or at the end; the caller then replaces it. */
+        private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
+
+        private volatile boolean isCancelled;
+        private volatile long totalBytes;
+        private volatile long doneBytes;
+
+        private Request(long number, @Nullable KeySpan span) {
+            this.number = number;
+            this.span = span;
+        }
+
+        boolean isCancelled() {
+            return isCancelled;
+        }
+
+        /** Reports the work that is left; the first call sets the total. For the task only. */
+        void report(long remainingBytes) {
+            long total = totalBytes == 0 ? remainingBytes : totalBytes;
+            long progress = Math.max(doneBytes, total - remainingBytes);
+            if (total != totalBytes || progress != doneBytes) {
+                totalBytes = total;
+                doneBytes = progress;
+                news.complete(true);
+            }
+        }
+
+        private void end(@Nullable Throwable failure) {
+            if (failure == null) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(failure);
+            }
+            news.complete(true);
+        }
+    }
+
+    private final Scheduler scheduler;
+    private final Signal task;
+
+    // Guarded by this.
+    private final Queue<Request> queue = new ArrayDeque<>();
+    private long count;
+    private @Nullable Throwable abandoned;
+
+    /**
+     * @param task wakes the compaction task
+     */
+    CompactionRequests(Scheduler scheduler, Signal task) {
+        this.scheduler = scheduler;
+        this.task = task;
+    }
+
+    /**
+     * Requests a compaction and waits for it. If the listener throws, the compaction is cancelled.
+     *
+     * @param span the keys to compact, or null for a full compaction
+     */
+    void run(@Nullable KeySpan span, ProgressListener listener) {
+        Request request = add(span);
+        try {
+            task.send();
+            while (!listener.equals(ProgressListener.NONE) && !request.done.isDone()) {
+                request.news = new CompletableFuture<>();
+                long doneBytes = request.doneBytes; // first, since the total is set before it
+                listener.progress(doneBytes, request.totalBytes);
+                if (!request.done.isDone()) {
+                    scheduler.await(request.news, REPORT_MILLIS);
+                }
+            }
+        } catch (RuntimeException | Error cancellation) {
+            if (!request.done.isDone()) {
+                request.isCancelled = true;
+                task.send();
+                throw cancellation;
+            }
+        }
+        Faults.await(scheduler, request.done);
+        try {
+            listener.progress(request.totalBytes, request.totalBytes);
+        } catch (RuntimeException _) {
+            // It is too late to cancel, as ProgressListener specifies.
+        }
+    }
+
+    private synchronized Request add(@Nullable KeySpan span) {
+        Request request = new Request(++count, span);
+        if (abandoned == null) {
+            queue.add(request);
+        } else {
+            request.end(abandoned);
+        }
+        return request;
+    }
+
+    /** Returns the request to serve, or null. */
+    synchronized @Nullable Request first() {
+        return queue.peek();
+    }
+
+    /** Ends a request; exceptionally, if {@code failure} is not null. */
+    void finish(Request request, @Nullable Throwable failure) {
+        synchronized (this) {
+            queue.remove(request);
+        }
+        request.end(failure);
+    }
+
+    /** Fails all current requests; later ones are not affected. */
+    void fail(Throwable reason) {
+        List<Request> all;
+        synchronized (this) {
+            all = List.copyOf(queue);
+        }
+        all.forEach(request -> finish(request, reason));
+    }
+
+    /** Fails all current and future requests. */
+    void abandon(Throwable reason) {
+        synchronized (this) {
+            abandoned = reason;
+        }
+        fail(reason);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.logkv.engine.tree;
+
+import dev.logkv.engine.compaction.Garbage;
+import dev.logkv.engine.compaction.GarbageSurvey;
+import dev.logkv.engine.compaction.Progress;
+import dev.logkv.engine.read.ReadState;
+import dev.logkv.engine.read.Snapshots;
+import dev.logkv.engine.read.View;
+import dev.logkv.engine.task.Scheduler;
+import java.time.InstantSource;
+import java.util.List;
+
+/**
+ * Runs the {@link GarbageSurvey} on an open store, and publishes its results to the metrics and the
+ * throttle. Thread-safe; only {@link #measure} blocks.
+ */
+public final class GarbageMeter {
+
+    private final ReadState state;
+    private final Snapshots snapshots;
+    private final Scheduler scheduler;
+    private final InstantSource expiryClock;
+
+    /** Guarded by this. */
+    private final GarbageSurvey survey;
+
+    private volatile long reclaimableBytes;
+    private volatile double debt;
+
+    public GarbageMeter(
+            ReadState state,
+            Snapshots snapshots,
+            Scheduler scheduler,
+            InstantSource expiryClock,
+            long hashSeed) {
+        this.state = state;
+        this.snapshots = snapshots;
+        this.scheduler = scheduler;
+        this.expiryClock = expiryClock;
+        this.survey = new GarbageSurvey(hashSeed);
+    }
+
+    /**
+     * Measures the current view. Engine threads only.
+     *
+     * @param isUrgent whether even recent results must account for the latest writes
+     */
+    public synchronized Garbage measure(boolean isUrgent, Progress progress) {
+        View view = state.pin();
+        try {
+            GarbageSurvey.Subject subject =
+                    new GarbageSurvey.Subject(
+                            view.version(),
+                            view.tables(),
+                            List.of(view.memtables()),
+                            snapshots.sequences(),
+                            snapshots.expiryMillis(expiryClock));
+            Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, progress);
+            reclaimableBytes = garbage.reclaimableBytes(view.version());
+            return garbage;
+        } finally {
+            state.unpin(view);
+        }
+    }
+
+    /** Returns the result of the last measurement. */
+    public long reclaimableBytes() {
+        return reclaimableBytes;
+    }
+
+    /** Returns the throttle's debt for garbage. */
+    public double debt() {
+        return debt;
+    }
+
+    /** Sets the debt, and returns whether it has changed. */
+    boolean setDebt(double debt) {
+        boolean changes = debt != this.debt;
+        this.debt = debt;
+        return changes;
+    }
+}
