@@ -287,7 +287,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * });
      * }</pre>
      *
-     * <p>After repeated conflicts, the transaction gets priority: other writes to the data that it
+     * <p>After repeated conflicts with other writes, the transaction gets priority: other writes to the data that it
      * reads wait for up to 100 ms, and while its commit waits for the disk.
      *
      * <p>The body may write to this store only through the transaction. Inside it, all other write
@@ -561,7 +561,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * zero-copy reads. Closing a closed store has no effect.
      *
      * <p>If the log has a large segment that is partly unused, the log is flushed so that its space
-     * is freed. A failure of that step loses nothing and does not fail the call.
+     * is freed. If the store was open only briefly, overdue compaction steps follow, which write a
+     * few tables at most. A failure of these steps loses nothing and does not fail the call.
      *
      * @throws LogKVException.Io if the final fsync fails; all resources are still released
      */

@@ -293,7 +293,7 @@ class StoreOrderTest {
             if (compacted) {
                 db.compact();
             }
-            double most = compacted ? 1.02 : 3;
+            double most = 1.02 * (compacted ? 1 : 3);
             assertThat((double) db.estimateCount(Range.all()) / count).isBetween(0.98, most);
             Range half = Range.of(key(count / 4), key(3 * count / 4));
             assertThat(2.0 * db.estimateCount(half) / count).isBetween(0.9, most + 0.1);

@@ -345,7 +345,7 @@ class LocalCorruptionTest {
         for (int i = 0; i < 100; i++) {
             db().put(key(i), Arrays.copyOf(value(MARK), 600));
         }
-        db().compact();
+        db().flush();
         Map.Entry<String, byte[]> file = marked(".log");
         store.flip(file.getKey(), new String(file.getValue(), ISO_8859_1).lastIndexOf(MARK), 1);
         store.reopen();

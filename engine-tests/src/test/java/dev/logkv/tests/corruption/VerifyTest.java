@@ -51,6 +51,9 @@ class VerifyTest {
 
             assertThat(found.problems()).isEmpty();
             SortedMap<String, byte[]> needed = store.filesThat(store.needed()::contains);
+            // A prepared segment is verified too, although an open deletes it.
+            String lastLog = store.logs().lastKey();
+            needed.put(lastLog, store.content(lastLog));
             assertThat(found.files()).isEqualTo(needed.size());
             assertThat(found.bytes())
                     .isEqualTo(needed.values().stream().mapToLong(bytes -> bytes.length).sum());

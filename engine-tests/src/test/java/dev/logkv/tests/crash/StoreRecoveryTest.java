@@ -60,7 +60,7 @@ class StoreRecoveryTest {
             for (int i = 0; i < 20; i++) {
                 recovered.put(key("later"), new byte[600]);
             }
-            assertThat(recovered.stats().segments()).hasSizeGreaterThan(2);
+            assertThat(recovered.stats().segments().getLast().file()).isEqualTo("000000000004.log");
         }
         crashed.assertNothingLeaked();
     }

@@ -27,6 +27,7 @@ public final class SeededBugs {
         all.addAll(YearBugs.all());
         all.addAll(SkipBugs.all());
         all.addAll(ofCompression());
+        all.addAll(PolicyBugs.all());
         return all;
     }
 

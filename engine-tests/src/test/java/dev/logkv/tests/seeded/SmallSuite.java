@@ -1,5 +1,6 @@
 package dev.logkv.tests.seeded;
 
+import dev.logkv.tests.space.SpaceBoundTest;
 import dev.logkv.Compression;
 import dev.logkv.engine.log.retention.HoldCrashTest;
 import dev.logkv.engine.log.tailing.BatchReaderModelTest;
@@ -46,6 +47,7 @@ import java.util.stream.IntStream;
  *   <li>{@code holds}, or {@code readers} for readers of the log
  *   <li>{@code backups}, followed by {@code made}, {@code deleted} or {@code restored}
  *   <li>{@code year}, followed by a seed
+ *   <li>{@code space}, the bounds on space and on rewritten bytes
  *   <li>{@code heap}, for an engine instrumented by {@link HeapFaults}
  * </ul>
  */
@@ -86,6 +88,7 @@ final class SmallSuite implements Consumer<String> {
                                 .next_whileOthersWrite_givesEveryDurableBatchOnce(SEED);
                 case "backups" -> backups(rest);
                 case "year" -> OperatorYear.run(Long.parseLong(rest));
+                case "space" -> new SpaceBoundTest().garbage_ofAnyKind_isReclaimedAtABoundedCost();
                 case "heap" -> heap();
                 default -> throw new IllegalArgumentException("there is no suite " + suite);
             }

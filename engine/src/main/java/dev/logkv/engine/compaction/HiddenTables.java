@@ -1,5 +1,6 @@
 package dev.logkv.engine.compaction;
 
+import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.entry.RangeDeletion;
@@ -36,8 +37,12 @@ public final class HiddenTables {
                         && !Picker.overlapsAny(older, table)) {
                     hidden.add(new TableOfRun(run.id(), table.number()));
                 } else if (table.properties().rangeDeletions() > 0) {
-                    for (RangeDeletion deletion : deletionsOf(run, table, subject.tables())) {
-                        add(hidden, older, deletion, stripes);
+                    for (Run below : older) {
+                        for (TableMeta covered : below.overlapping(table.first(), table.last())) {
+                            if (hides(run, table, covered, subject.tables(), stripes)) {
+                                hidden.add(new TableOfRun(below.id(), covered.number()));
+                            }
+                        }
                     }
                 }
             }
@@ -64,19 +69,32 @@ public final class HiddenTables {
         }
     }
 
-    private static void add(
-            Set<TableOfRun> hidden, List<Run> older, RangeDeletion deletion, Stripes stripes) {
-        int stripe = stripes.of(deletion.sequence());
-        for (Run run : older) {
-            for (TableMeta table : run.overlapping(deletion.from(), deletion.to())) {
-                if (deletion.sequence() > table.properties().sequenceMax()
-                        && stripe < stripes.count()
-                        && stripe == stripes.of(table.properties().sequenceMin())
-                        && deletion.from().compareTo(table.first()) <= 0
-                        && deletion.to().compareTo(table.last()) > 0) {
-                    hidden.add(new TableOfRun(run.id(), table.number()));
-                }
-            }
+    /**
+     * Returns whether one range tombstone of a table covers all of an older table, with no snapshot
+     * in between. A lookup of the first key rules out most tables without listing the tombstones.
+     */
+    private static boolean hides(
+            Run run, TableMeta table, TableMeta older, LongFunction<Table> tables, Stripes stripes) {
+        int stripe = stripes.of(older.properties().sequenceMin());
+        if (stripe == stripes.count() || table.first().compareTo(older.first()) > 0 || table.last().compareTo(older.last()) <= 0) {
+            return false;
         }
+        long snapshot = stripes.end(stripe);
+        long newerThan = older.properties().sequenceMax();
+        try {
+            BucketKey first = older.first();
+            if (tables.apply(table.number()).rangeDeletions().covering(first.bucket(), first.key(), snapshot) <= newerThan) {
+                return false;
+            }
+        } catch (LogKVException.Corruption | UncheckedIOException | InternalError _) {
+            return false;
+        }
+        return deletionsOf(run, table, tables).stream()
+                .anyMatch(
+                        deletion ->
+                                deletion.sequence() > newerThan
+                                        && deletion.sequence() <= snapshot
+                                        && deletion.from().compareTo(older.first()) <= 0
+                                        && deletion.to().compareTo(older.last()) > 0);
     }
 }

@@ -37,10 +37,10 @@ final class Reclamation {
     private static final double YIELD_MIN = 0.01;
 
     /** Writers are throttled above this many times the live bytes in garbage that they caused. */
-    private static final double DEBT_FREE_SHARE = 1.3;
+    private static final double DEBT_FREE_SHARE = 1.15;
 
     /** The same limit for a small store, in segments. */
-    private static final int DEBT_FREE_SEGMENTS = 6;
+    private static final double DEBT_FREE_SEGMENTS = 7;
 
     /** The debt is 1 when the garbage exceeds its limit by this fraction. */
     private static final double EXCESS = 0.3;

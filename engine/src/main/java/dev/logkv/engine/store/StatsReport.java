@@ -171,11 +171,12 @@ final class StatsReport {
     /** A read-only store has no compaction task that would measure it. */
     private static long reclaimableBytes(StoreParts parts) {
         if (parts.health().isForReading()) {
+            long nowMillis = parts.snapshots().expiryMillis(parts.expiryClock());
             Progress untilClosed = new Progress(parts.health()::isClosed);
             try {
                 parts.environment()
                         .scheduler()
-                        .call("stats", () -> parts.garbage().measure(false, untilClosed));
+                        .call("stats", () -> parts.garbage().measure(nowMillis, false, untilClosed));
             } catch (Exception e) {
                 throw Faults.rethrow(e);
             }

@@ -152,7 +152,6 @@ final class StoreAssembly {
                         state,
                         snapshots,
                         scheduler,
-                        environment.expiryClock(options),
                         manifest.hashSeed());
         Throttle throttle =
                 new Throttle(

@@ -170,8 +170,9 @@ public final class CompactionTask implements Task {
                 context.scheduler().millis());
         idle = rate.isIdle();
         Pressure pressure = pressure();
-        Garbage garbage = context.garbage().measure(pressure.wantsSpace(), progress);
-        StepContext step = stepContext(progress);
+        long nowMillis = context.snapshots().expiryMillis(context.expiryClock());
+        Garbage garbage = context.garbage().measure(nowMillis, pressure.wantsSpace(), progress);
+        StepContext step = stepContext(nowMillis, progress);
         if (containment.announce()) {
             var _ = active.trySeal(false);
         }
@@ -198,14 +199,14 @@ public final class CompactionTask implements Task {
                 context.headroom().lowBytes());
     }
 
-    private StepContext stepContext(Progress progress) throws IOException {
+    private StepContext stepContext(long nowMillis, Progress progress) throws IOException {
         Version version = context.tables().version();
         return new StepContext(
                 context.diskBudget().tools(),
                 version,
                 context.tables(),
                 context.snapshots().sequences(),
-                context.snapshots().expiryMillis(context.expiryClock()),
+                nowMillis,
                 context.freeBytes(),
                 containment.update(version).segments(),
                 progress);
@@ -430,8 +431,9 @@ public final class CompactionTask implements Task {
                 && writtenBytes.get() < bytesMax
                 && context.diskBudget().hasSpaceToShrink()) {
             context.show();
-            Garbage garbage = context.garbage().measure(true, Progress.free());
-            StepContext step = stepContext(Progress.free());
+            long nowMillis = context.snapshots().expiryMillis(context.expiryClock());
+            Garbage garbage = context.garbage().measure(nowMillis, true, Progress.free());
+            StepContext step = stepContext(nowMillis, Progress.free());
             if (containment.isNeeded(step.version())) {
                 return;
             }

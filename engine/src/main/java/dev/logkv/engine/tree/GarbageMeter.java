@@ -7,7 +7,6 @@ import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Scheduler;
-import java.time.InstantSource;
 import java.util.List;
 
 /**
@@ -19,7 +18,6 @@ public final class GarbageMeter {
     private final ReadState state;
     private final Snapshots snapshots;
     private final Scheduler scheduler;
-    private final InstantSource expiryClock;
 
     /** Guarded by this. */
     private final GarbageSurvey survey;
@@ -31,21 +29,20 @@ public final class GarbageMeter {
             ReadState state,
             Snapshots snapshots,
             Scheduler scheduler,
-            InstantSource expiryClock,
             long hashSeed) {
         this.state = state;
         this.snapshots = snapshots;
         this.scheduler = scheduler;
-        this.expiryClock = expiryClock;
         this.survey = new GarbageSurvey(hashSeed);
     }
 
     /**
      * Measures the current view. Engine threads only.
      *
+     * @param nowMillis see {@link Snapshots#expiryMillis}
      * @param isUrgent whether even recent results must account for the latest writes
      */
-    public synchronized Garbage measure(boolean isUrgent, Progress progress) {
+    public synchronized Garbage measure(long nowMillis, boolean isUrgent, Progress progress) {
         View view = state.pin();
         try {
             GarbageSurvey.Subject subject =
@@ -54,7 +51,7 @@ public final class GarbageMeter {
                             view.tables(),
                             List.of(view.memtables()),
                             snapshots.sequences(),
-                            snapshots.expiryMillis(expiryClock));
+                            nowMillis);
             Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, progress);
             reclaimableBytes = garbage.reclaimableBytes(view.version());
             return garbage;

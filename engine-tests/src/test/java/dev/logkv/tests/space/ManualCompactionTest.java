@@ -1,0 +1,201 @@
+package dev.logkv.tests.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.ProgressListener;
+import dev.logkv.Bucket;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.Stats;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the compaction of a range, progress and cancellation, and the compaction at a close. */
+class ManualCompactionTest {
+
+    private static final int BUCKET_BYTES = 300_000;
+    private static final Options OPTIONS =
+            Options.builder().segmentBytes(1 << 20).tableBytes(16 << 10).build();
+
+    private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+    private SimulatedStore store = SimulatedStore.open(fs, OPTIONS, 1, new VirtualClock());
+    private LogKV db = store.db();
+
+    @AfterEach
+    void close() {
+        db.close();
+        fs.assertNothingLeaked();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 2_000})
+    void compactRange_oneOfManyBuckets_reclaimsItAndLeavesTheOthers(int valueBytes) {
+        int keys = BUCKET_BYTES / valueBytes;
+        for (String name : List.of("a", "b", "c", "d", "e", "f")) {
+            put(db.bucket(name), keys, 1, valueBytes);
+            db.compact();
+        }
+        Bucket bucket = db.bucket("c");
+        for (int i = 0; i < keys; i += 2) {
+            bucket.delete(key(i));
+        }
+        db.bucket("a").delete(key(0));
+        db.bucket("f").delete(key(0));
+        long before = storedBytes();
+        long written = db.stats().tree().mergeWrittenBytes();
+
+        db.compact(bucket, Range.all());
+
+        assertThat(before - storedBytes()).isGreaterThan(BUCKET_BYTES * 2 / 5);
+        assertThat(db.stats().tree().mergeWrittenBytes() - written).isLessThan(BUCKET_BYTES);
+        assertThat(db.stats().tree().levels().stream().mapToLong(Stats.LevelStats::tombstones).sum())
+                .as("those of the other buckets")
+                .isEqualTo(2);
+        for (int i = 0; i < keys; i++) {
+            assertThat(bucket.get(key(i))).isEqualTo(i % 2 == 0 ? null : new byte[valueBytes]);
+        }
+        assertThat(db.bucket("a").get(key(0))).isNull();
+    }
+
+    @Test
+    void compactRange_noGarbageOrNoKeys_writesNothing() {
+        put(db, 1_000, 1, 200);
+        db.compact();
+        long written = db.stats().tree().mergeWrittenBytes();
+        db.compact(db, Range.all());
+        db.compact(db, Range.of(key(5), key(5)));
+        db.compact(db, Range.from(key(5_000)));
+        assertThat(db.stats().tree().mergeWrittenBytes()).isEqualTo(written);
+    }
+
+    @Test
+    void compactRange_bucketOfAnotherStore_isRefused() {
+        try (LogKV other = LogKV.inMemory()) {
+            assertThatIllegalArgumentException().isThrownBy(() -> db.compact(other, Range.all()));
+        }
+    }
+
+    @Test
+    void compact_withAListener_reportsGrowingProgressUpToTheTotal() {
+        overwriteSome();
+        List<Double> fractions = new ArrayList<>();
+        db.compact((done, total) -> fractions.add(total == 0 ? 0 : (double) done / total));
+        assertThat(fractions).isSorted().endsWith(1.0);
+        assertThat(fractions.stream().distinct()).hasSizeGreaterThan(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void compact_listenerThrows_stopsTheWorkAndCanBeRepeated(boolean isFull) {
+        overwriteSome();
+        long stored = storedBytes();
+        long written = db.stats().tree().mergeWrittenBytes();
+        ProgressListener cancelling =
+                (done, total) -> {
+                    if (done > 0) {
+                        throw new CancellationException();
+                    }
+                };
+        assertThatThrownBy(
+                        () -> {
+                            if (isFull) {
+                                db.compact(cancelling);
+                            } else {
+                                db.compact(db, Range.all(), cancelling);
+                            }
+                        })
+                .isInstanceOf(CancellationException.class);
+        store.scheduler().advance(60_000);
+        assertThat(db.stats().tree().mergeWrittenBytes() - written).isLessThan(stored / 4);
+
+        db.compact();
+        assertThat(db.stats().tree().levels())
+                .singleElement()
+                .satisfies(level -> assertThat(level.entries()).isEqualTo(3_000));
+    }
+
+    @Test
+    void compact_snapshotIsOlderThanTheExpiredEntries_dropsTheirValues() {
+        try (Snapshot _ = db.snapshot()) {
+            for (int i = 0; i < 1_000; i++) {
+                db.put(key(i), new byte[500], Duration.ofHours(i % 20 == 0 ? 1_000 : 1));
+            }
+            db.compact();
+            long before = storedBytes();
+            store.clock().advance(Duration.ofHours(2).toMillis());
+            db.compact();
+            assertThat(storedBytes()).isLessThan(before / 5);
+        }
+    }
+
+    /** Each run is one batch, and no task gets a turn between it and the close. */
+    @Test
+    void close_manyShortRuns_keepUpWithCompaction() {
+        for (int run = 0; run < 20; run++) {
+            int number = run;
+            db.write(
+                    batch -> {
+                        for (int i = 0; i < 11; i++) {
+                            batch.put(key(i * 100 + number), new byte[100_000]);
+                        }
+                    });
+            db.put(key(0), new byte[0]);
+            reopen();
+            assertThat(db.stats().tree().levels()).allMatch(level -> level.runs() < 12);
+        }
+    }
+
+    @Test
+    void close_shortRunDeletesLargeValues_reclaimsThem() {
+        put(db, 100, 1, 100_000);
+        db.compact();
+        reopen();
+        for (int i = 0; i < 100; i++) {
+            db.delete(key(i));
+        }
+        reopen();
+        assertThat(storedBytes()).isZero();
+    }
+
+    private void reopen() {
+        db.close();
+        store = SimulatedStore.open(fs, OPTIONS, 1, store.clock());
+        db = store.db();
+    }
+
+    /** Leaves garbage in every table, but too little for a background compaction. */
+    private void overwriteSome() {
+        put(db, 3_000, 1, 200);
+        db.compact();
+        put(db, 3_000, 20, 200);
+        db.flush();
+    }
+
+    private long storedBytes() {
+        return db.stats().tree().bytes() + db.stats().tree().valueBytes();
+    }
+
+    private static void put(Bucket bucket, int keys, int step, int valueBytes) {
+        for (int i = 0; i < keys; i += step) {
+            bucket.put(key(i), new byte[valueBytes]);
+        }
+    }
+
+    private static byte[] key(int i) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+    }
+}
