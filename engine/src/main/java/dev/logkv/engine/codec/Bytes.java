@@ -19,7 +19,8 @@ public final class Bytes {
         if (count > SMALL) {
             MemorySegment.copy(source, Layouts.U8, offset, copy, 0, count);
         } else if (count >= Long.BYTES) {
-            for (int at = 0; at < count - Long.BYTES; at += Long.BYTES) {
+            Layouts.U64_IN_ARRAY.set(copy, 0, source.get(Layouts.U64, offset));
+            for (int at = Long.BYTES; at < count - Long.BYTES; at += Long.BYTES) {
                 Layouts.U64_IN_ARRAY.set(copy, at, source.get(Layouts.U64, offset + at));
             }
             int last = count - Long.BYTES; // may overlap the previous word

@@ -58,6 +58,13 @@ public final class Keys {
             MemorySegment right,
             long rightOffset,
             int length) {
+        // Adjacent keys nearly always differ in their last word, which needs no loop.
+        int last = length - Long.BYTES;
+        if (last >= 0
+                && left.get(Layouts.U64, leftOffset + last)
+                        != right.get(Layouts.U64, rightOffset + last)) {
+            return false;
+        }
         int at = 0;
         for (; at + Long.BYTES <= length; at += Long.BYTES) {
             if (left.get(Layouts.U64, leftOffset + at)

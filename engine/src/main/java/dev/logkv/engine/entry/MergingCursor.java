@@ -111,7 +111,9 @@ public final class MergingCursor implements EntryCursor {
 
     @Override
     public boolean next() {
-        if (!started) {
+        if (size == 1) {
+            size = advance(heap[0]) ? 1 : 0;
+        } else if (!started) {
             start();
         } else if (size > 0) {
             step();
@@ -141,7 +143,10 @@ public final class MergingCursor implements EntryCursor {
 
     private boolean advance(Source source) {
         if (source.cursor.next()) {
-            source.operation = source.cursor.operation();
+            Operation operation = source.cursor.operation();
+            if (source.operation != operation) { // rarely; a store costs a GC write barrier
+                source.operation = operation;
+            }
             return true;
         }
         sources[source.index] = null;

@@ -42,7 +42,7 @@ public final class Operation {
 
     /** Decodes the operation at an offset. The bytes must have been validated. */
     public Operation at(MemorySegment bytes, long offset) {
-        this.bytes = bytes;
+        setBytes(bytes);
         long head = commonHead(bytes, offset);
         if (head == 0) {
             readHead(offset);
@@ -95,6 +95,13 @@ public final class Operation {
         return hasLongValue(head) ? 5 : 4;
     }
 
+    /** A cursor's memory rarely changes, and storing a reference costs a GC write barrier. */
+    private void setBytes(MemorySegment memory) {
+        if (bytes != memory) {
+            bytes = memory;
+        }
+    }
+
     private void readHead(long offset) {
         kind = bytes.get(Layouts.U8, offset);
         long at = offset + 1;
@@ -117,7 +124,7 @@ public final class Operation {
 
     /** Positions this instance at the same operation as {@code other}. */
     public void copyFrom(Operation other) {
-        bytes = other.bytes;
+        setBytes(other.bytes);
         kind = other.kind;
         bucket = other.bucket;
         keyBytes = other.keyBytes;

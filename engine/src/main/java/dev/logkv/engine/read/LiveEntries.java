@@ -65,7 +65,7 @@ final class LiveEntries {
     /** Whether the merge is at an operation, and whether that is past the current key. */
     private boolean hasEntry;
 
-    private boolean isKeyPassed;
+    private boolean isKeyPassed = true;
     private int retrySteps;
     private long deadKeysLeft = Long.MAX_VALUE;
 
@@ -167,6 +167,27 @@ final class LiveEntries {
 
     boolean next() {
         stored = null;
+        return stepToLiveKey() || findLiveKey();
+    }
+
+    /**
+     * The fast path of a forward scan after a live key, where no gap is open. If the next operation
+     * is not the live version of another key, {@link #findLiveKey} continues from it.
+     */
+    private boolean stepToLiveKey() {
+        if (isKeyPassed || needsSequences || hidden != null || nextVersion() || !hasEntry) {
+            return false;
+        }
+        Operation next = merge.operation();
+        if (!next.isLiveAt(nowMillis)) {
+            return false;
+        }
+        current.copyFrom(next);
+        isKeyPassed = false;
+        return true;
+    }
+
+    private boolean findLiveKey() {
         if (isStarted) {
             passKey();
         } else {
@@ -196,7 +217,6 @@ final class LiveEntries {
 
     private void begin() {
         isStarted = true;
-        isKeyPassed = true;
         Gap gap = gaps.at(start());
         if (gap == null) {
             hasEntry = merge.next();
