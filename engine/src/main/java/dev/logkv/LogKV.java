@@ -287,8 +287,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * });
      * }</pre>
      *
-     * <p>After repeated conflicts with other writes, the transaction gets priority: other writes to the data that it
-     * reads wait for up to 100 ms, and while its commit waits for the disk.
+     * <p>After repeated conflicts with other writes, the transaction gets priority: other writes to
+     * the data that it reads wait for up to 100 ms, and while its commit waits for the disk.
      *
      * <p>The body may write to this store only through the transaction. Inside it, all other write
      * methods of the store, including this one, throw {@link IllegalStateException}. A bucket that

@@ -136,6 +136,15 @@ final class VerifiedReadsTest {
     }
 
     @Test
+    void flush_bitFlippedInAYoungSegment_neverStoresIt() throws IOException {
+        try (FlippableStore store = new FlippableStore(Options.builder())) {
+            putCounter(store, false);
+            store.flipIn(COUNTER);
+            assertThatThrownBy(store.db()::flush).isInstanceOf(LogKVException.class);
+        }
+    }
+
+    @Test
     void compact_bitFlippedAfterFirstRead_neverStoresIt() throws IOException {
         for (int round = 0; round < 40; round++) {
             try (FlippableStore store = new FlippableStore(Options.builder())) {

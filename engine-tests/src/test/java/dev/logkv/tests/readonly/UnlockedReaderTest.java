@@ -72,7 +72,7 @@ class UnlockedReaderTest {
     private void recycle() {
         for (int i = 0; i < 4; i++) {
             overwrite();
-            db.compact();
+            db.compact(db.bucket(""), Range.all()); // a full compaction deletes the files instead
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.logkv.tests.seeded;
 
-import dev.logkv.tests.space.SpaceBoundTest;
 import dev.logkv.Compression;
 import dev.logkv.engine.log.retention.HoldCrashTest;
 import dev.logkv.engine.log.tailing.BatchReaderModelTest;
@@ -22,6 +21,7 @@ import dev.logkv.tests.fault.FaultSweep;
 import dev.logkv.tests.fault.HeapFaults;
 import dev.logkv.tests.fault.MemoryFaultRun;
 import dev.logkv.tests.model.OperatorYear;
+import dev.logkv.tests.space.SpaceBoundTest;
 import dev.logkv.tests.support.QuietLog;
 import dev.logkv.tests.transaction.DeleteHeavyTransactions;
 import dev.logkv.tests.transaction.TransactionHistory;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.ProgressListener;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
@@ -62,7 +62,10 @@ class ManualCompactionTest {
 
         assertThat(before - storedBytes()).isGreaterThan(BUCKET_BYTES * 2 / 5);
         assertThat(db.stats().tree().mergeWrittenBytes() - written).isLessThan(BUCKET_BYTES);
-        assertThat(db.stats().tree().levels().stream().mapToLong(Stats.LevelStats::tombstones).sum())
+        assertThat(
+                        db.stats().tree().levels().stream()
+                                .mapToLong(Stats.LevelStats::tombstones)
+                                .sum())
                 .as("those of the other buckets")
                 .isEqualTo(2);
         for (int i = 0; i < keys; i++) {

@@ -3,12 +3,12 @@ package dev.logkv.tests.space;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreLocation;
 import dev.logkv.testkit.VirtualClock;
@@ -44,7 +44,8 @@ class ReclaimableBytesTest {
     void stats_aThirdIsGarbage_measuresItFlushedOrNotAndAfterARestart(int valueBytes, String how) {
         LogKV db = store.db();
         for (int i = 0; i < 200; i++) {
-            db.bucket("other").put(key(i), new byte[500]); // so that a flush is no reason to compact
+            db.bucket("other")
+                    .put(key(i), new byte[500]); // so that a flush is no reason to compact
         }
         int keys = DATA_BYTES / valueBytes;
         for (int i = 0; i < keys; i++) {

@@ -1,8 +1,8 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
+import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableProperties;
@@ -74,16 +74,25 @@ public final class HiddenTables {
      * in between. A lookup of the first key rules out most tables without listing the tombstones.
      */
     private static boolean hides(
-            Run run, TableMeta table, TableMeta older, LongFunction<Table> tables, Stripes stripes) {
+            Run run,
+            TableMeta table,
+            TableMeta older,
+            LongFunction<Table> tables,
+            Stripes stripes) {
         int stripe = stripes.of(older.properties().sequenceMin());
-        if (stripe == stripes.count() || table.first().compareTo(older.first()) > 0 || table.last().compareTo(older.last()) <= 0) {
+        if (stripe == stripes.count()
+                || table.first().compareTo(older.first()) > 0
+                || table.last().compareTo(older.last()) <= 0) {
             return false;
         }
         long snapshot = stripes.end(stripe);
         long newerThan = older.properties().sequenceMax();
         try {
             BucketKey first = older.first();
-            if (tables.apply(table.number()).rangeDeletions().covering(first.bucket(), first.key(), snapshot) <= newerThan) {
+            if (tables.apply(table.number())
+                            .rangeDeletions()
+                            .covering(first.bucket(), first.key(), snapshot)
+                    <= newerThan) {
                 return false;
             }
         } catch (LogKVException.Corruption | UncheckedIOException | InternalError _) {

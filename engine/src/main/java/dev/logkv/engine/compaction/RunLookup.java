@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Point and range lookups in runs that are not inputs of a compaction. If a table is corrupt, each
- * method gives the conservative answer: the one that makes the compaction keep more.
+ * method gives the conservative answer: the one that makes the compaction keep more. They verify
+ * what they read, because a compaction drops entries on their answers.
  *
  * @param runs the runs to search
  * @param tables returns the open table with a given number
@@ -41,11 +42,12 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
 
     /**
      * Returns the sequence number of a table's newest entry or range tombstone on a key that a
-     * snapshot sees, or 0 if there is none.
+     * snapshot sees, or 0 if there is none. For estimates only: it does not verify again.
      */
     static long newestIn(Table table, BucketKey key, long snapshot) {
-        return Math.max(
-                find(table, key, snapshot, new Operation()), covering(table, key, snapshot));
+        long written =
+                table.find(hash(table, key), key.bucket(), key.key(), snapshot, new Operation());
+        return Math.max(written, covering(table, key, snapshot));
     }
 
     /** Returns whether these runs may contain an entry for a key. */
@@ -61,7 +63,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 true,
                 table -> {
                     table.rangeDeletions(); // throws if they are corrupt
-                    return table.cursor(range.from(), range.to(), false).next();
+                    return table.scan(range.from(), range.to(), false, true).next();
                 });
     }
 
@@ -136,7 +138,10 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
     }
 
     private static long find(Table table, BucketKey key, long snapshot, Operation view) {
-        long hash = KeyHash.of(table.hashSeed(), key.bucket(), key.key());
-        return table.find(hash, key.bucket(), key.key(), snapshot, view);
+        return table.findVerified(hash(table, key), key.bucket(), key.key(), snapshot, false, view);
+    }
+
+    private static long hash(Table table, BucketKey key) {
+        return KeyHash.of(table.hashSeed(), key.bucket(), key.key());
     }
 }

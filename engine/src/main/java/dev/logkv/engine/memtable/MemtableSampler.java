@@ -30,7 +30,8 @@ public final class MemtableSampler {
         List<SampledEntry> sample = new ArrayList<>();
         while (offsets.next() < bytes) {
             long sequence = sequenceAt(memtable, start + (long) offsets.next(), last, view);
-            int hits = offsets.takeBefore(memtable.operation(sequence, view).end() - start);
+            long end = memtable.operation(sequence, view).end() - start;
+            int hits = offsets.takeBefore((double) end);
             if (hits == 0) {
                 return List.of(); // the log has changed: it is corrupt, or was recycled
             }

@@ -176,7 +176,9 @@ final class StatsReport {
             try {
                 parts.environment()
                         .scheduler()
-                        .call("stats", () -> parts.garbage().measure(nowMillis, false, untilClosed));
+                        .call(
+                                "stats",
+                                () -> parts.garbage().measure(nowMillis, false, untilClosed));
             } catch (Exception e) {
                 throw Faults.rethrow(e);
             }

@@ -147,12 +147,7 @@ final class StoreAssembly {
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
         DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
-        GarbageMeter garbage =
-                new GarbageMeter(
-                        state,
-                        snapshots,
-                        scheduler,
-                        manifest.hashSeed());
+        GarbageMeter garbage = new GarbageMeter(state, snapshots, scheduler, manifest.hashSeed());
         Throttle throttle =
                 new Throttle(
                         scheduler,

@@ -363,11 +363,13 @@ public final class Table {
      * dozens of operations.
      */
     public double estimateCount(BucketKey from, BucketKey to) {
-        if (from.compareTo(properties().last()) > 0) {
+        if (from.compareTo(properties().last()) > 0 || to.compareTo(properties().first()) <= 0) {
             return 0;
         }
         BlockIndex index = contents().index();
-        int blocks = Math.max(0, index.blocksBefore(to) - index.blocksBefore(from));
+        // The first separator may be lower than the first key.
+        int before = from.compareTo(properties().first()) <= 0 ? 0 : index.blocksBefore(from);
+        int blocks = Math.max(0, index.blocksBefore(to) - before);
         return (double) properties().entries() * blocks / Math.max(1, index.blocks());
     }
 

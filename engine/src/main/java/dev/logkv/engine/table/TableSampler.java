@@ -103,7 +103,7 @@ public final class TableSampler {
             total += SampledEntry.sizeOf(cursor.operation());
         }
         Strata points = new Strata(total / count, random);
-        long position = 0;
+        double position = 0;
         for (cursor.enter(block); points.next() < total && cursor.next(); ) {
             position += SampledEntry.sizeOf(cursor.operation());
             int hits = points.takeBefore(position);

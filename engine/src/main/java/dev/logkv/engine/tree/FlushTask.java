@@ -7,7 +7,7 @@ import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Retention;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.RecordScanner;
+import dev.logkv.engine.log.RecordVerifier;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.retention.FinishedSegments;
@@ -34,13 +34,6 @@ import org.jspecify.annotations.Nullable;
  * because only a flush can shorten the log.
  */
 public final class FlushTask implements Task {
-
-    /**
-     * A segment younger than this that is entirely in the page cache is flushed without verifying
-     * its checksums. It has hardly had time to be evicted and read back from disk, and only writers
-     * that fill a segment this fast would notice the cost.
-     */
-    private static final long TRUSTED_MILLIS = 10_000;
 
     private final CompactionContext context;
     private final WritePath writePath;
@@ -152,6 +145,9 @@ public final class FlushTask implements Task {
         Memtable memtable = view.oldestMemtable();
         Segment segment = view.oldestSegment();
         SegmentHeader next = view.segmentAfterOldest().header();
+        // Pages may have been evicted. Load them now, because the flush reads in key order.
+        context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
+        RecordVerifier.verifyAll(segment); // the table's new checksums would hide corruption
         Flusher.Source source =
                 new Flusher.Source(
                         memtable.cursor(Long.MAX_VALUE),
@@ -159,16 +155,6 @@ public final class FlushTask implements Task {
                         segment.capacity(),
                         segment.usedBytes(),
                         memtable.longBytes());
-        // Pages may have been evicted. Load them now, because the flush reads in key order, not
-        // file order.
-        boolean wasEvicted =
-                context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
-        long ageMillis = Math.abs(context.clock().millis() - segment.header().createdMillis());
-        if (wasEvicted || ageMillis >= TRUSTED_MILLIS) {
-            // The table gets new checksums, which would hide corruption.
-            new RecordScanner(segment.bytes(), segment.header(), segment.usedBytes())
-                    .readTo(segment.usedBytes(), segment.name());
-        }
         Flusher flusher = context.diskBudget().tools().flusher();
         if (flusher.leavesValuesIn(source)) {
             writePath.forceSealed(segment); // must be durable before a table points to it

@@ -25,11 +25,7 @@ public final class GarbageMeter {
     private volatile long reclaimableBytes;
     private volatile double debt;
 
-    public GarbageMeter(
-            ReadState state,
-            Snapshots snapshots,
-            Scheduler scheduler,
-            long hashSeed) {
+    public GarbageMeter(ReadState state, Snapshots snapshots, Scheduler scheduler, long hashSeed) {
         this.state = state;
         this.snapshots = snapshots;
         this.scheduler = scheduler;
