@@ -496,13 +496,13 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Like {@link #compact()}, with progress. To cancel, throw from the listener: the completed
      * steps are kept, and the exception propagates.
      */
-    default void compact(ProgressListener listener) {
+    default void compactAll(ProgressListener listener) {
         compact();
     }
 
-    /** Like {@link #compact(Bucket, Range, ProgressListener)}, without a listener. */
-    default void compact(Bucket bucket, Range range) {
-        compact(bucket, range, ProgressListener.NONE);
+    /** Like {@link #compactRange(Bucket, Range, ProgressListener)}, without a listener. */
+    default void compactRange(Bucket bucket, Range range) {
+        compactRange(bucket, range, ProgressListener.NONE);
     }
 
     /**
@@ -519,8 +519,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException if the store is read-only, the disk is full, or a file cannot be read
      *     or written
      */
-    default void compact(Bucket bucket, Range range, ProgressListener listener) {
-        compact(listener);
+    default void compactRange(Bucket bucket, Range range, ProgressListener listener) {
+        compactAll(listener);
     }
 
     /** Returns the store's current metrics. Cheap enough to call every second. */

@@ -40,6 +40,14 @@ class SpaceWaitTest {
             new SpaceWait(scheduler, told, measures, merges, Duration.ofSeconds(60));
 
     @Test
+    void wantedBytes_longAfterTheWriterGaveUp_isZero() {
+        wait.refused(SHORTAGE);
+        assertThat(wait.wantedBytes()).isEqualTo(20);
+        scheduler.advance(11_000);
+        assertThat(wait.wantedBytes()).isZero();
+    }
+
+    @Test
     void retry_spaceIsGivenBack_succeedsWithoutAWord() {
         mergesDo(wait::freed);
 

@@ -72,7 +72,8 @@ class UnlockedReaderTest {
     private void recycle() {
         for (int i = 0; i < 4; i++) {
             overwrite();
-            db.compact(db.bucket(""), Range.all()); // a full compaction deletes the files instead
+            db.compactRange(
+                    db.bucket(""), Range.all()); // a full compaction deletes the files instead
         }
     }
 

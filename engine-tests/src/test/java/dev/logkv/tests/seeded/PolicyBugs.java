@@ -48,8 +48,8 @@ final class PolicyBugs {
                 bug(
                         "rewriting costs nothing",
                         "compaction/Reclamation.java",
-                        "(balance.cost() + pressure.smallBytes())",
-                        "pressure.smallBytes()"),
+                        "return Math.max(0, table.properties().fileBytes() - dropped.inTable());",
+                        "return 0;"),
                 bug(
                         "no data is live",
                         "compaction/Reclamation.java",

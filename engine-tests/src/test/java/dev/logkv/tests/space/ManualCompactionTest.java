@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +60,7 @@ class ManualCompactionTest {
         long before = storedBytes();
         long written = db.stats().tree().mergeWrittenBytes();
 
-        db.compact(bucket, Range.all());
+        db.compactRange(bucket, Range.all());
 
         assertThat(before - storedBytes()).isGreaterThan(BUCKET_BYTES * 2 / 5);
         assertThat(db.stats().tree().mergeWrittenBytes() - written).isLessThan(BUCKET_BYTES);
@@ -75,20 +77,59 @@ class ManualCompactionTest {
     }
 
     @Test
+    void compactRange_valueSegmentsHaveOtherGarbage_leavesThem() {
+        put(db, 1_000, 1, 2_000);
+        db.compact();
+        for (int i = 0; i < 1_000; i += 10) {
+            db.delete(key(i));
+        }
+        db.flush();
+        store.scheduler().advance(60_000);
+        long written = db.stats().tree().mergeWrittenBytes();
+        db.compactRange(db, Range.of(key(1), key(2)));
+        assertThat(db.stats().tree().mergeWrittenBytes() - written).isLessThan(100_000);
+    }
+
+    @Test
+    void queue_besideAnOldSnapshot_leavesNoTombstones() {
+        db.put(key(0), new byte[1]);
+        try (Snapshot snapshot = db.snapshot()) {
+            for (int i = 0; i < 20_000; i++) {
+                db.put(key(i), new byte[10]);
+                db.delete(key(i));
+            }
+            db.flush();
+            store.scheduler().advance(60_000);
+            assertThat(storedBytes()).isLessThan(32 << 10);
+            assertThat(db.get(key(0))).isNull();
+            assertThat(snapshot.get(key(0))).hasSize(1);
+        }
+    }
+
+    @Test
+    void compact_methodReference_isExact() throws Exception {
+        try (LogKV other = LogKV.inMemory();
+                ExecutorService executor = Executors.newSingleThreadExecutor()) {
+            assertThat(executor.submit(other::compact).get()).isNull(); // an overload breaks this
+        }
+    }
+
+    @Test
     void compactRange_noGarbageOrNoKeys_writesNothing() {
         put(db, 1_000, 1, 200);
         db.compact();
         long written = db.stats().tree().mergeWrittenBytes();
-        db.compact(db, Range.all());
-        db.compact(db, Range.of(key(5), key(5)));
-        db.compact(db, Range.from(key(5_000)));
+        db.compactRange(db, Range.all());
+        db.compactRange(db, Range.of(key(5), key(5)));
+        db.compactRange(db, Range.from(key(5_000)));
         assertThat(db.stats().tree().mergeWrittenBytes()).isEqualTo(written);
     }
 
     @Test
     void compactRange_bucketOfAnotherStore_isRefused() {
         try (LogKV other = LogKV.inMemory()) {
-            assertThatIllegalArgumentException().isThrownBy(() -> db.compact(other, Range.all()));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> db.compactRange(other, Range.all()));
         }
     }
 
@@ -96,7 +137,7 @@ class ManualCompactionTest {
     void compact_withAListener_reportsGrowingProgressUpToTheTotal() {
         overwriteSome();
         List<Double> fractions = new ArrayList<>();
-        db.compact((done, total) -> fractions.add(total == 0 ? 0 : (double) done / total));
+        db.compactAll((done, total) -> fractions.add(total == 0 ? 0 : (double) done / total));
         assertThat(fractions).isSorted().endsWith(1.0);
         assertThat(fractions.stream().distinct()).hasSizeGreaterThan(5);
     }
@@ -116,9 +157,9 @@ class ManualCompactionTest {
         assertThatThrownBy(
                         () -> {
                             if (isFull) {
-                                db.compact(cancelling);
+                                db.compactAll(cancelling);
                             } else {
-                                db.compact(db, Range.all(), cancelling);
+                                db.compactRange(db, Range.all(), cancelling);
                             }
                         })
                 .isInstanceOf(CancellationException.class);

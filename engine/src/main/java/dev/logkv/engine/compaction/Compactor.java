@@ -157,11 +157,15 @@ public final class Compactor {
         long[] snapshots = step.snapshots();
         long nowMillis = step.nowMillis();
         RunLookup quarantine = new RunLookup(Quarantine.runs(step.version()), step.files()::table);
-        if (nothingBelow && !quarantine.runs().isEmpty()) {
+        if (!nothingBelow) {
+            return deletions -> new Retention(snapshots, nowMillis, false, deletions);
+        }
+        if (!quarantine.runs().isEmpty()) {
             return deletions ->
                     new Retention(snapshots, nowMillis, false, deletions).above(quarantine);
         }
-        return deletions -> new Retention(snapshots, nowMillis, nothingBelow, deletions);
+        RunLookup all = new RunLookup(step.version().runs(), step.files()::table);
+        return deletions -> new Retention(snapshots, nowMillis, true, deletions).among(all);
     }
 
     private ValueOutput values(StepContext step, Set<Long> leaving) {

@@ -8,6 +8,7 @@ import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableSampler;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableSampler;
+import dev.logkv.engine.table.TableSampler.Sample;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
@@ -47,11 +48,14 @@ public final class GarbageSurvey {
     /** The number of sampled entries that one call checks. */
     private static final int CHECKS_MAX = 16_384;
 
-    /** Drawing an entry, which may read from disk, counts as this many checks. */
-    private static final int CHECKS_PER_DRAW = 4;
+    /** Sampling a block, which may read from disk, counts as this many checks. */
+    private static final int CHECKS_PER_BLOCK = 3;
 
     /** How long a result is used although there have been writes, unless one was flushed. */
     private static final long RESULT_MILLIS = 1_000;
+
+    /** That time in a large store, per table. It keeps the work per second constant. */
+    private static final long RESULT_MILLIS_PER_TABLE = 8;
 
     /**
      * The state of a store to measure.
@@ -110,6 +114,7 @@ public final class GarbageSurvey {
         long storeBytes =
                 new Tree(subject.version())
                         .tables().stream().mapToLong(GarbageSurvey::weightOf).sum();
+        long resultMillis = Math.max(RESULT_MILLIS, RESULT_MILLIS_PER_TABLE * tables.size());
         int checks = 0;
         int updated = 0;
         for (Stale table : stale) {
@@ -120,7 +125,7 @@ public final class GarbageSurvey {
                     isUrgent
                             || isFlushed
                             || measured.cutEntries != table.meta().cutEntries()
-                            || millis - measured.millis >= RESULT_MILLIS;
+                            || millis - measured.millis >= resultMillis;
             if (isDue && checks < CHECKS_MAX && !progress.isStopped()) {
                 checks += update(table, subject, liveness, storeBytes);
                 measured.basis = basis;
@@ -165,14 +170,15 @@ public final class GarbageSurvey {
         List<SampledEntry> known = measured.sample;
         long share = (long) ((double) STORE_SAMPLE * weightOf(meta) / storeBytes);
         int count = Math.clamp(share, TABLE_SAMPLE_MIN, TABLE_SAMPLE_MAX);
-        List<SampledEntry> sample =
+        Sample drawn =
                 known != null
-                        ? known
+                        ? new Sample(known, 0)
                         : ifReadable(
                                 () ->
                                         TableSampler.sample(
                                                 subject.tables().apply(meta.number()), count),
-                                List.of());
+                                Sample.EMPTY);
+        List<SampledEntry> sample = drawn.entries();
         measured.sample = sample;
         measured.garbage =
                 ifReadable(() -> liveness.of(stale.run(), meta, sample), TableGarbage.NONE);
@@ -184,7 +190,7 @@ public final class GarbageSurvey {
                 Math.min(
                         nextExpiry(sample, subject.nowMillis()),
                         expires && lastExpiry > subject.nowMillis() ? lastExpiry : Garbage.NEVER);
-        return sample.size() * (known == null ? CHECKS_PER_DRAW : 1);
+        return sample.size() + CHECKS_PER_BLOCK * drawn.blocksRead();
     }
 
     private Garbage result(Subject subject, Liveness liveness, boolean isCurrent) {

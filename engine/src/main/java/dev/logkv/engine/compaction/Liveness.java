@@ -63,10 +63,11 @@ final class Liveness {
             }
             long dead = 0;
             if (entry.expiryMillis() <= nowMillis) {
-                dead = stripe == 0 && !keepsTombstones ? entry.bytes() : entry.valueBytes();
+                boolean isDropped = stripe == 0 ? !keepsTombstones : shadowsNothing(entry, stripe);
+                dead = isDropped ? entry.bytes() : entry.valueBytes();
                 own = own.plus(bytes(entry, dead));
             }
-            if (dead < entry.bytes() && newer.hides(entry.key(), snapshot)) {
+            if (dead < entry.bytes() && newer.seemsToHide(entry.key(), snapshot)) {
                 shadowed = shadowed.plus(bytes(entry, entry.bytes() - dead));
             } else if (dead < entry.bytes() && isHiddenByMemtable(entry, snapshot)) {
                 unflushed = unflushed.plus(bytes(entry, entry.bytes() - dead));
@@ -86,6 +87,13 @@ final class Liveness {
             }
         }
         return bytes;
+    }
+
+    /** Returns whether a tombstone that is newer than a snapshot can be dropped. */
+    private boolean shadowsNothing(SampledEntry entry, int stripe) {
+        return Quarantine.runs(version).isEmpty()
+                && !new RunLookup(version.runs(), tables)
+                        .mayContain(entry.key(), stripes.end(stripe - 1));
     }
 
     private boolean isHiddenByMemtable(SampledEntry entry, long snapshot) {

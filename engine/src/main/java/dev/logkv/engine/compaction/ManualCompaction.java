@@ -43,9 +43,6 @@ public record ManualCompaction(
     public static final ManualCompaction NONE =
             new ManualCompaction(Set.of(), 0, Set.of(), Recompression.NONE, null);
 
-    /** The compaction of a range empties a segment if this fraction of it can be reclaimed. */
-    private static final double RECLAIMABLE_FOR_RANGE = 0.05;
-
     public ManualCompaction {
         runs = Set.copyOf(runs);
         segments = Set.copyOf(segments);
@@ -159,14 +156,13 @@ public record ManualCompaction(
      * file has those of an earlier segment.
      */
     private boolean isDue(SegmentMeta segment) {
-        long reclaimable = Relocation.reclaimable(segment);
         if (range != null) {
-            return range.segments().contains(segment.id())
-                    && reclaimable >= RECLAIMABLE_FOR_RANGE * segment.fileBytes();
+            return range.isDue(segment);
         }
         return recompression.segments().contains(segment.id())
                 || (segments.contains(segment.id())
-                        && (reclaimable > 0 || SegmentId.isOfLog(segment.id())));
+                        && (Relocation.reclaimable(segment) > 0
+                                || SegmentId.isOfLog(segment.id())));
     }
 
     /**

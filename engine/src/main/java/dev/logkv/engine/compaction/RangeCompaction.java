@@ -2,13 +2,15 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.entry.KeySpan;
-import dev.logkv.engine.entry.ValueReference;
 import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.version.VersionChange;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,21 +24,33 @@ import java.util.stream.Stream;
  *
  * @param span the key range
  * @param tables the numbers of the tables that are left to sweep
- * @param segments ids of the value segments that those tables pointed to
+ * @param garbage the reclaimable bytes of each value segment at the start, by id
  * @param hadTurn whether the last step was a sweep
  */
-public record RangeCompaction(KeySpan span, Set<Long> tables, Set<Long> segments, boolean hadTurn) {
+public record RangeCompaction(
+        KeySpan span, Set<Long> tables, Map<Long, Long> garbage, boolean hadTurn) {
+
+    /** A value segment is emptied if the compaction has freed this fraction of it. */
+    private static final double FREED_MIN = 0.05;
 
     static RangeCompaction of(Version version, KeySpan span) {
-        List<TableMeta> tables = within(span, new Tree(version).tables()).toList();
         return new RangeCompaction(
                 span,
-                tables.stream().map(TableMeta::number).collect(Collectors.toUnmodifiableSet()),
-                tables.stream()
-                        .flatMap(table -> table.references().stream())
-                        .map(ValueReference::segment)
+                within(span, new Tree(version).tables())
+                        .map(TableMeta::number)
                         .collect(Collectors.toUnmodifiableSet()),
+                version.segments().stream()
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        SegmentMeta::id, Relocation::reclaimable)),
                 false);
+    }
+
+    /** Returns whether a value segment is to be emptied. */
+    boolean isDue(SegmentMeta segment) {
+        Long before = garbage.get(segment.id());
+        return before != null
+                && Relocation.reclaimable(segment) - before >= FREED_MIN * segment.fileBytes();
     }
 
     /** Returns the next table to sweep. */
@@ -57,7 +71,7 @@ public record RangeCompaction(KeySpan span, Set<Long> tables, Set<Long> segments
      */
     RangeCompaction after(Plan plan, Version before, Outcome outcome) {
         Set<Long> left = new HashSet<>(tables);
-        Set<Long> moreSegments = new HashSet<>(segments);
+        Map<Long, Long> more = new HashMap<>(garbage);
         if (plan instanceof Plan.Sweep(TableOfRun table)) {
             left.remove(table.number());
         } else if (outcome.edit().changes().stream().anyMatch(this::consumes)
@@ -65,9 +79,9 @@ public record RangeCompaction(KeySpan span, Set<Long> tables, Set<Long> segments
                         .upperTables().stream()
                                 .anyMatch(table -> tables.contains(table.number()))) {
             within(span, outcome.tables()).forEach(table -> left.add(table.number()));
-            outcome.segments().forEach(segment -> moreSegments.add(segment.id()));
+            outcome.segments().forEach(segment -> more.put(segment.id(), 0L));
         }
-        return new RangeCompaction(span, left, moreSegments, plan instanceof Plan.Sweep);
+        return new RangeCompaction(span, left, more, plan instanceof Plan.Sweep);
     }
 
     private boolean consumes(VersionChange change) {

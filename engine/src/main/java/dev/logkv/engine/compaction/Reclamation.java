@@ -36,6 +36,9 @@ final class Reclamation {
     /** The lowest yield, which is accepted on a full disk. */
     private static final double YIELD_MIN = 0.01;
 
+    /** The fixed cost of a rewrite is at most the table's size divided by this. */
+    private static final int OVERHEAD_PART = 16;
+
     /** Writers are throttled above this many times the live bytes in garbage that they caused. */
     private static final double DEBT_FREE_SHARE = 1.15;
 
@@ -142,7 +145,12 @@ final class Reclamation {
         }
         for (TableMeta table : bottom) {
             TableGarbage.Bytes own = garbage.of(table).own();
-            options.add(option(new Rewrite(table), new Balance(own.total(), kept(table, own))));
+            long overhead =
+                    Math.min(pressure.smallBytes(), GarbageSurvey.weightOf(table) / OVERHEAD_PART);
+            options.add(
+                    new Option(
+                            new Rewrite(table),
+                            (double) own.total() / Math.max(1, kept(table, own) + overhead)));
         }
         options.add(relocation());
         return options;

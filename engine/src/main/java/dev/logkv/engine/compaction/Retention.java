@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If there is no older data below the output, a tombstone in the oldest stripe shadows nothing
  * and is dropped. An operation in that stripe that is kept will always be the oldest on its key.
- * Its sequence number no longer matters and is written as 0, which encodes shorter.
+ * Its sequence number no longer matters and is written as 0, which encodes shorter. A tombstone in
+ * a later stripe is dropped {@linkplain #among if its key has no version} in an earlier one.
  *
  * <p>Operations must arrive in internal order (keys ascending, then newest first). Each is checked
  * against its predecessor, because a compaction that reads anything twice or out of order must
@@ -59,6 +60,9 @@ public final class Retention {
     /** The runs below the output, if they are searched. */
     private @Nullable RunLookup below;
 
+    /** All runs of the store, if they are searched. */
+    private @Nullable RunLookup all;
+
     /**
      * @param snapshots sequence numbers of the snapshots, ascending; the last is the newest
      *     sequence number that was visible when the flush or compaction began
@@ -81,6 +85,16 @@ public final class Retention {
      */
     Retention above(RunLookup runs) {
         below = runs;
+        return this;
+    }
+
+    /**
+     * Declares that these runs include the inputs, and that nothing is below the output. An old
+     * snapshot then does not keep the tombstones of keys that were written after it, which takes a
+     * lookup for each.
+     */
+    Retention among(RunLookup runs) {
+        all = runs;
         return this;
     }
 
@@ -210,7 +224,13 @@ public final class Retention {
             return Fate.COVERED;
         }
         if (below != null && stripe == 0 && !operation.isLiveAt(nowMillis)) {
-            settled = !below.mayContain(BucketKey.of(operation));
+            settled = !below.mayContain(BucketKey.of(operation), Long.MAX_VALUE);
+        }
+        if (all != null
+                && stripe > 0
+                && stripe < stripes.count()
+                && !operation.isLiveAt(nowMillis)) {
+            settled = !all.mayContain(BucketKey.of(operation), stripes.end(stripe - 1));
         }
         if (operation.kind() == OperationKind.DELETE) {
             return settled ? Fate.DELETED : Fate.KEPT;

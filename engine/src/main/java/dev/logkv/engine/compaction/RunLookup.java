@@ -50,9 +50,9 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
         return Math.max(written, covering(table, key, snapshot));
     }
 
-    /** Returns whether these runs may contain an entry for a key. */
-    boolean mayContain(BucketKey key) {
-        return any(key, key, true, table -> contains(table, key, Long.MAX_VALUE));
+    /** Returns whether these runs may contain an entry for a key that a snapshot sees. */
+    boolean mayContain(BucketKey key, long snapshot) {
+        return any(key, key, true, table -> contains(table, key, snapshot));
     }
 
     /** Returns whether a range tombstone covers an entry or any corrupt data in these runs. */
@@ -79,6 +79,11 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 table ->
                         contains(table, key, snapshot)
                                 || covering(table, key, snapshot) != RangeDeletions.NOT_COVERED);
+    }
+
+    /** Like {@link #hides}, for estimates only. */
+    boolean seemsToHide(BucketKey key, long snapshot) {
+        return any(key, key, false, table -> newestIn(table, key, snapshot) > 0);
     }
 
     /** Returns the entry that a read of a key would find, if it finds one. */

@@ -60,6 +60,9 @@ final class LiveEntries {
     /** The stored form of the current entry, once its deferred value has been read. */
     private @Nullable Operation stored;
 
+    /** The table of the last deferred value; the view finds a table by a linear search. */
+    private @Nullable Table lastTable;
+
     private boolean isStarted;
 
     /** Whether the merge is at an operation, and whether that is past the current key. */
@@ -149,7 +152,11 @@ final class LiveEntries {
         }
         Operation known = stored;
         if (known == null) {
-            Table table = Objects.requireNonNull(view.table(DeferredValue.tableOf(current)));
+            Table table = lastTable;
+            if (table == null || table.number() != DeferredValue.tableOf(current)) {
+                table = Objects.requireNonNull(view.table(DeferredValue.tableOf(current)));
+                lastTable = table;
+            }
             known = DeferredValue.read(table, current, verifies);
             stored = known;
         }

@@ -246,11 +246,11 @@ final class Store extends StoreBucket implements LogKV {
 
     @Override
     public void compact() {
-        compact(ProgressListener.NONE);
+        compactAll(ProgressListener.NONE);
     }
 
     @Override
-    public void compact(ProgressListener listener) {
+    public void compactAll(ProgressListener listener) {
         checkOpen();
         Objects.requireNonNull(listener, "listener");
         parts.flush().flushBefore(parts.active().sealAndShrink());
@@ -259,7 +259,7 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     @Override
-    public void compact(Bucket bucket, Range range, ProgressListener listener) {
+    public void compactRange(Bucket bucket, Range range, ProgressListener listener) {
         checkOpen();
         Objects.requireNonNull(listener, "listener");
         int id = StoreBucket.of(bucket, parts.writePath()).idAt(parts.state().visibleSequence());

@@ -28,11 +28,22 @@ public final class TableSampler {
     /** The factor by which each further search for values reads more blocks. */
     private static final int GROWTH = 4;
 
+    /**
+     * A sample of a table.
+     *
+     * @param blocksRead what it cost
+     */
+    public record Sample(List<SampledEntry> entries, int blocksRead) {
+
+        public static final Sample EMPTY = new Sample(List.of(), 0);
+    }
+
     private final TableFooter footer;
     private final BlockIndex index;
     private final TableContents contents;
     private final BlockCursor cursor;
     private final SplittableRandom random;
+    private int blocksRead;
 
     private TableSampler(Table table) {
         table.contents().verifyIndex();
@@ -51,14 +62,14 @@ public final class TableSampler {
      * @param count the number of entries to draw from the file, and again from the values
      * @throws LogKVException.Corruption if a block is corrupt
      */
-    public static List<SampledEntry> sample(Table table, int count) {
+    public static Sample sample(Table table, int count) {
         if (table.properties().entries() == 0) {
-            return List.of();
+            return Sample.EMPTY;
         }
         TableSampler sampler = new TableSampler(table);
         List<SampledEntry> sample = sampler.ofFile(count);
         sample.addAll(sampler.ofValues(count));
-        return List.copyOf(sample);
+        return new Sample(List.copyOf(sample), sampler.blocksRead);
     }
 
     /** Returns the bytes of a table's file that its range tombstones take. */
@@ -82,6 +93,11 @@ public final class TableSampler {
         return sample;
     }
 
+    private void load(int block) {
+        contents.loadBlock(block);
+        blocksRead++;
+    }
+
     private int blockAt(long offset) {
         int low = 0;
         int high = index.blocks() - 1;
@@ -97,7 +113,7 @@ public final class TableSampler {
     }
 
     private void addFromBlock(int block, int count, long weight, List<SampledEntry> sample) {
-        contents.loadBlock(block);
+        load(block);
         double total = 0;
         for (cursor.enter(block); cursor.next(); ) {
             total += SampledEntry.sizeOf(cursor.operation());
@@ -141,7 +157,7 @@ public final class TableSampler {
         while (places.next() < index.blocks()) {
             int block = (int) places.next();
             double weight = factor * places.takeBefore(block + 1);
-            contents.loadBlock(block);
+            load(block);
             for (cursor.enter(block); cursor.next(); ) {
                 Operation operation = cursor.operation();
                 if (operation.isSeparated()) {

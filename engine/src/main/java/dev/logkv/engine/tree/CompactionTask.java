@@ -53,8 +53,11 @@ public final class CompactionTask implements Task {
     /** A closing store may compact this many bytes per byte that it has appended to the log. */
     private static final int CLOSE_BYTES_PER_LOG_BYTE = 4;
 
-    /** The limit for that work, in steps. */
-    private static final int CLOSE_STEPS_MAX = 2;
+    /** The limit for that work, in full steps. */
+    private static final int CLOSE_FULL_STEPS_MAX = 2;
+
+    /** The limit for its steps, which may read much and write little. */
+    private static final int CLOSE_STEPS_MAX = 16;
 
     private final CompactionContext context;
     private final Signal signal;
@@ -78,6 +81,9 @@ public final class CompactionTask implements Task {
     private final long openedSequence;
     private @Nullable ManualRun manual;
     private long nextFlushMillis = Long.MIN_VALUE;
+
+    /** The number of refused writes at the last flush. Each refusal is worth one early flush. */
+    private long flushedRefusals;
 
     /**
      * @param signal wakes this task
@@ -215,8 +221,10 @@ public final class CompactionTask implements Task {
     private PickerInput input(StepContext step, Garbage garbage, Pressure pressure) {
         View view = context.state().view();
         Segment segment = view.segments()[0];
+        boolean isUnanswered =
+                context.spaceWait().refusals() != flushedRefusals || view.hasSealed();
         boolean mayRoll =
-                pressure.isExhausted()
+                (pressure.isExhausted() && isUnanswered)
                         || (manual == null && context.scheduler().millis() >= nextFlushMillis);
         return new PickerInput(
                 step.nowMillis(),
@@ -297,6 +305,7 @@ public final class CompactionTask implements Task {
         return switch (active.trySeal(shrinks)) {
             case DONE -> {
                 nextFlushMillis = context.scheduler().millis() + FLUSH_MILLIS;
+                flushedRefusals = context.spaceWait().refusals();
                 yield CHECK_MILLIS; // the flush wakes this task
             }
             case SOON -> SOON_MILLIS;
@@ -311,7 +320,7 @@ public final class CompactionTask implements Task {
      * @param isSettled false if some of its values could not be relocated for lack of space
      */
     private boolean finish(ManualRun run, StepContext step, boolean isSettled) throws IOException {
-        if (install(containment.trim(step, run.request.number))) {
+        if (install(containment.trim(step, run.isFull() ? run.request.number : 0))) {
             return true;
         }
         if (!run.scrub.step()) {
@@ -424,10 +433,13 @@ public final class CompactionTask implements Task {
                 Math.clamp(
                         CLOSE_BYTES_PER_LOG_BYTE * appendedBytes.getAsLong(),
                         stepBytes,
-                        CLOSE_STEPS_MAX * stepBytes);
+                        CLOSE_FULL_STEPS_MAX * stepBytes);
         Pressure pressure = Pressure.atFullSpeed(context.diskBudget().longestSegmentBytes());
         boolean mayRoll = true;
+        long stepsMax = steps.get() + CLOSE_STEPS_MAX;
         while (context.state().visibleSequence() != openedSequence
+                && !context.health().isReadOnly()
+                && steps.get() < stepsMax
                 && writtenBytes.get() < bytesMax
                 && context.diskBudget().hasSpaceToShrink()) {
             context.show();

@@ -31,6 +31,9 @@ public final class SpaceWait {
     /** The retry delay when the last measurement already shows enough space. */
     private static final long AGAIN_MILLIS = 5;
 
+    /** How long a shortage counts once its writer has given up. Smaller writes may go on. */
+    private static final long SHORTAGE_MILLIS = 10_000;
+
     private final Scheduler scheduler;
     private final Events events;
     private final Measures measures;
@@ -39,6 +42,8 @@ public final class SpaceWait {
 
     // Guarded by this.
     private @Nullable Shortage shortage;
+    private long refusals;
+    private long refusedMillis;
 
     /** How many times space has been reclaimed, now and as of the last rejection. */
     private long freed;
@@ -71,6 +76,13 @@ public final class SpaceWait {
     synchronized void refused(Shortage shortage) {
         this.shortage = shortage;
         this.freedBefore = freed;
+        this.refusedMillis = scheduler.millis();
+        refusals++;
+    }
+
+    /** Returns how many shortages have been recorded. */
+    public synchronized long refusals() {
+        return refusals;
     }
 
     /** Clears the shortage, because a writer has found enough space. */
@@ -81,7 +93,11 @@ public final class SpaceWait {
 
     /** Returns how many more bytes the last rejected writer needs, or 0. */
     public synchronized long wantedBytes() {
-        return shortage == null ? 0 : Math.max(0, shortage.neededBytes() - shortage.freeBytes());
+        boolean isAbandoned =
+                waiting == null && scheduler.millis() - refusedMillis > SHORTAGE_MILLIS;
+        return shortage == null || isAbandoned
+                ? 0
+                : Math.max(0, shortage.neededBytes() - shortage.freeBytes());
     }
 
     /**
