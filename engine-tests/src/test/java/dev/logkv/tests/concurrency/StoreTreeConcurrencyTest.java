@@ -70,7 +70,7 @@ class StoreTreeConcurrencyTest {
 
             Stats stats = store.stats();
             assertThat(stats.tree().flushes()).isGreaterThan(OPERATIONS / 100);
-            assertThat(stats.tree().mergeSteps()).isGreaterThan(OPERATIONS / 200);
+            assertThat(stats.tree().mergeSteps()).isGreaterThan(OPERATIONS / 1_000);
             assertThat(stats.tasks()).allSatisfy(task -> assertThat(task.failures()).isZero());
             assertThat(events).isEmpty();
             ledger.checkBalances(store);

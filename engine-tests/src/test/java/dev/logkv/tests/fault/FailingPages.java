@@ -195,7 +195,7 @@ final class FailingPages {
             try {
                 action.run();
                 if (channel.size() != from) {
-                    out.println("WRONG: a write has turned the unreadable pages into zeros");
+                    out.println("WRONG: a write has turned the unreadable pages into zeros: " + file);
                 }
             } finally {
                 end.flip();

@@ -116,7 +116,7 @@ class ReadOnlyStoreTest {
                 Snapshot _ = db.snapshot()) {
             db.write(batch -> IntStream.range(0, deleted).forEach(i -> batch.delete(key(i))));
             db.put(key(deleted), key(0));
-            db.compact();
+            db.flush(); // keeps the tombstones, because of the snapshot
             try (LogKV reader = LogKV.openReadOnly(store)) {
                 assertThat(reader.estimateCount(Range.all())).isZero();
                 assertThat(reader.first()).isNotNull();

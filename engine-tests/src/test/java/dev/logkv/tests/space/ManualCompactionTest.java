@@ -91,6 +91,15 @@ class ManualCompactionTest {
     }
 
     @Test
+    void deleteRange_ofEverythingInAnIdleStore_takesNoLongSegment() {
+        put(db, 10_000, 1, 200);
+        db.compact();
+        db.deleteRange(Range.all());
+        store.scheduler().advance(10_000);
+        assertThat(db.stats().diskBytes()).isLessThan(512 << 10);
+    }
+
+    @Test
     void queue_besideAnOldSnapshot_leavesNoTombstones() {
         db.put(key(0), new byte[1]);
         try (Snapshot snapshot = db.snapshot()) {

@@ -115,7 +115,7 @@ public final class Picker {
 
     private Plan stepFor(Reclamation.Means means, Version version, Tree tree, PickerInput input) {
         return switch (means) {
-            case Reclamation.Flush() -> new Plan.Flush(false);
+            case Reclamation.Flush() -> new Plan.Flush(needsNoLongSegment(input));
             case Reclamation.Round() ->
                     tree.underWay().isEmpty()
                             ? ofRound(
@@ -129,6 +129,15 @@ public final class Picker {
             case Reclamation.Relocate(Set<Long> segments) ->
                     rewrites.toEmpty(version, tree, segments, input);
         };
+    }
+
+    /** Returns whether the writers have stopped after a few writes, such as a range deletion. */
+    private static boolean needsNoLongSegment(PickerInput input) {
+        Pressure pressure = input.pressure();
+        return pressure.bytesPerSecond() == 0
+                && !pressure.isShort()
+                && !pressure.wantsSpace() // a short segment cannot use the reserve
+                && input.log().usedBytes() < input.log().flushBytesMin();
     }
 
     /**

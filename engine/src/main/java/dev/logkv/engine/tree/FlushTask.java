@@ -145,9 +145,7 @@ public final class FlushTask implements Task {
         Memtable memtable = view.oldestMemtable();
         Segment segment = view.oldestSegment();
         SegmentHeader next = view.segmentAfterOldest().header();
-        // Pages may have been evicted. Load them now, because the flush reads in key order.
-        context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
-        RecordVerifier.verifyAll(segment); // the table's new checksums would hide corruption
+        loadAndVerify(segment);
         Flusher.Source source =
                 new Flusher.Source(
                         memtable.cursor(Long.MAX_VALUE),
@@ -186,6 +184,19 @@ public final class FlushTask implements Task {
             long bytes = CompactionContext.bytes(outcome);
             writtenBytes.addAndGet(bytes);
             event.ended(bytes, outcome.tables().size());
+        }
+    }
+
+    /**
+     * Loads evicted pages now, because the flush reads in key order. The table's new checksums
+     * would hide corruption.
+     */
+    private void loadAndVerify(Segment segment) throws IOException {
+        context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
+        try {
+            RecordVerifier.verifyAll(segment);
+        } catch (InternalError fault) {
+            throw new IOException("cannot read " + segment.name() + " to flush it", fault);
         }
     }
 
