@@ -9,6 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.Stats;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.tests.support.QuietLog;
@@ -22,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -107,11 +107,12 @@ final class FailingPages {
         try (LogKV store = LogKV.open(directory, options)) {
             readAll(store, first ? WARM_UP_READS : READS);
             for (String kind : List.of(".log", ".table", ".values", ".table")) {
-                withoutEnd(directory, kind, () -> readAll(store, READS));
+                withoutEnd(store, directory, kind, () -> readAll(store, READS));
             }
             taskFailed = new CompletableFuture<>();
             CompletableFuture<Void> merged = new CompletableFuture<>();
             withoutEnd(
+                    store,
                     directory,
                     ".table",
                     () -> {
@@ -151,6 +152,7 @@ final class FailingPages {
     private void verifyUnreadable(LogKV store, Path directory) throws IOException {
         taskFailed = new CompletableFuture<>();
         withoutEnd(
+                store,
                 directory,
                 ".table",
                 () -> {
@@ -176,11 +178,9 @@ final class FailingPages {
     }
 
     /** Runs an action while a random file of one kind is truncated at a random page boundary. */
-    private void withoutEnd(Path directory, String kind, Runnable action) throws IOException {
-        List<Path> files;
-        try (Stream<Path> all = Files.list(directory)) {
-            files = new ArrayList<>(all.filter(f -> f.toString().endsWith(kind)).sorted().toList());
-        }
+    private void withoutEnd(LogKV store, Path directory, String kind, Runnable action)
+            throws IOException {
+        List<Path> files = finishedFiles(store, directory, kind);
         if (files.isEmpty()) {
             return;
         }
@@ -195,7 +195,8 @@ final class FailingPages {
             try {
                 action.run();
                 if (channel.size() != from) {
-                    out.println("WRONG: a write has turned the unreadable pages into zeros: " + file);
+                    out.println(
+                            "WRONG: a write has turned the unreadable pages into zeros: " + file);
                 }
             } finally {
                 end.flip();
@@ -203,6 +204,26 @@ final class FailingPages {
                     channel.write(end, from + end.position());
                 }
             }
+        }
+    }
+
+    /** Lists files at a moment when no table is being written, which would extend it again. */
+    private static List<Path> finishedFiles(LogKV store, Path directory, String kind)
+            throws IOException {
+        while (true) {
+            List<Path> files;
+            try (Stream<Path> all = Files.list(directory)) {
+                files = all.sorted().toList();
+            }
+            long listed =
+                    store.stats().tree().levels().stream()
+                            .mapToLong(Stats.LevelStats::tables)
+                            .sum();
+            if (files.stream().filter(file -> file.toString().endsWith(".table")).count()
+                    == listed) {
+                return files.stream().filter(file -> file.toString().endsWith(kind)).toList();
+            }
+            Thread.yield();
         }
     }
 

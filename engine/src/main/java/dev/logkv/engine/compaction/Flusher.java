@@ -1,12 +1,10 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
@@ -69,29 +67,10 @@ public final class Flusher {
      * @param anchor the start of the log after the flush
      * @param nowMillis the current time, in milliseconds since the epoch
      * @return null if the flush was cancelled and has deleted its output
-     * @throws IOException on an I/O error, including a failed read of the log
+     * @throws IOException on an I/O error
+     * @throws InternalError if a page of the log cannot be read
      */
     public @Nullable Outcome flush(
-            Source source,
-            Version version,
-            Retention retention,
-            LogAnchor anchor,
-            long nowMillis,
-            Progress progress)
-            throws IOException {
-        try {
-            return write(source, version, retention, anchor, nowMillis, progress);
-        } catch (RuntimeException | InternalError failure) {
-            if (MappedReads.isFault(failure)) {
-                throw new IOException(
-                        "cannot read " + SegmentFiles.name(source.segment()) + " to flush it",
-                        failure);
-            }
-            throw failure;
-        }
-    }
-
-    private @Nullable Outcome write(
             Source source,
             Version version,
             Retention retention,

@@ -1,6 +1,7 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Flusher;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Progress;
@@ -141,11 +142,25 @@ public final class FlushTask implements Task {
     }
 
     private void flushOldest(View view, Progress progress) throws IOException {
+        try {
+            writeOldest(view, progress);
+        } catch (RuntimeException | InternalError failure) {
+            if (MappedReads.isFault(failure)) {
+                throw new IOException(
+                        "cannot read " + view.oldestSegment().name() + " to flush it", failure);
+            }
+            throw failure;
+        }
+    }
+
+    private void writeOldest(View view, Progress progress) throws IOException {
         Recorded event = context.measures().flush();
         Memtable memtable = view.oldestMemtable();
         Segment segment = view.oldestSegment();
         SegmentHeader next = view.segmentAfterOldest().header();
-        loadAndVerify(segment);
+        // Pages may have been evicted. Load them now, because the flush reads in key order.
+        context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
+        RecordVerifier.verifyAll(segment); // the table's new checksums would hide corruption
         Flusher.Source source =
                 new Flusher.Source(
                         memtable.cursor(Long.MAX_VALUE),
@@ -184,19 +199,6 @@ public final class FlushTask implements Task {
             long bytes = CompactionContext.bytes(outcome);
             writtenBytes.addAndGet(bytes);
             event.ended(bytes, outcome.tables().size());
-        }
-    }
-
-    /**
-     * Loads evicted pages now, because the flush reads in key order. The table's new checksums
-     * would hide corruption.
-     */
-    private void loadAndVerify(Segment segment) throws IOException {
-        context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
-        try {
-            RecordVerifier.verifyAll(segment);
-        } catch (InternalError fault) {
-            throw new IOException("cannot read " + segment.name() + " to flush it", fault);
         }
     }
 
