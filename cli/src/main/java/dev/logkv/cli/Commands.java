@@ -87,7 +87,8 @@ public final class Commands implements CommandTree {
         failures = new Failures(root);
         model = new CommandLine(root);
         // Subcommands first: picocli applies the settings below only to those already added.
-        commands.forEach(model::addSubcommand);
+        // It applies a model transformer only to a command that is constructed here.
+        commands.forEach((name, type) -> model.addSubcommand(name, new CommandLine(type)));
         PathConverter.register(model, name -> name);
         model.setExpandAtFiles(false) // a key may begin with '@'
                 .setOut(

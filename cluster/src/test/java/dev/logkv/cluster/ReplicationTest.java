@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Range;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
@@ -210,9 +211,12 @@ class ReplicationTest {
     }
 
     @Test
-    void restart_intactStore_isKept() {
+    void restart_intactStoreAfterManualCompactions_isKept() {
         TestNode follower = cluster.followers(0).getFirst();
-        UUID storeId = follower.replica(0).store().storeId();
+        LogKV store = follower.replica(0).store();
+        UUID storeId = store.storeId();
+        store.compact(store.findBucket(TestNode.BUCKET), Range.all());
+        store.compact();
         follower.close();
         cluster.put(0, "missed", "v");
 

@@ -7,6 +7,7 @@ import dev.logkv.server.control.ClientCommands;
 import dev.logkv.server.control.ClientListCommands;
 import dev.logkv.server.control.ClusterCommands;
 import dev.logkv.server.control.CommandTableCommands;
+import dev.logkv.server.control.CompactionCommands;
 import dev.logkv.server.control.ConfigCommands;
 import dev.logkv.server.control.ConnectionCommands;
 import dev.logkv.server.control.InfoCommand;
@@ -54,6 +55,7 @@ final class Commands {
         ConfigCommands.declare(executor, node, nodeLimits);
         InfoCommand.declare(executor, node);
         ServerCommands.declare(executor);
+        CompactionCommands.declare(table, node.compactions());
         AclCommands.declare(executor);
         ClusterCommands.declare(executor);
 

@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.http.HttpPort;
@@ -59,6 +60,7 @@ public final class LogKVServer implements AutoCloseable {
     private final EventLoop loop;
     private final Executor executor;
     private final Listener listener;
+    private final Compactions compactions;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
     private volatile @Nullable Interpreter interpreter;
@@ -79,6 +81,7 @@ public final class LogKVServer implements AutoCloseable {
         }
         try {
             executor = executorFactory.apply(loop);
+            compactions = new Compactions(store, executor);
             listener = SocketTransport.listen(loop, options.address(), options.tls(), executor);
             begin(options);
         } catch (RuntimeException | Error e) {
@@ -110,7 +113,7 @@ public final class LogKVServer implements AutoCloseable {
      * Binds all ports before the first write, so that a failed start leaves the store unchanged.
      */
     private void begin(ServerOptions options) {
-        var node = new Node(store, options.durability(), listener::address);
+        var node = new Node(store, options.durability(), listener::address, compactions);
         InetSocketAddress httpAddress = options.httpAddress();
         HttpPort port =
                 httpAddress == null
@@ -300,8 +303,8 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Stops gracefully: accepts no more connections or requests, sends the replies to all commands
      * that have run, and fsyncs the store. Clients get two seconds to read the replies; blocked
-     * ones are disconnected. A node of a cluster first hands its shards over to other nodes.
-     * Closing a closed server has no effect.
+     * ones are disconnected. A manual compaction is cancelled. A node of a cluster first hands its
+     * shards over to other nodes. Closing a closed server has no effect.
      */
     @Override
     public synchronized void close() {
@@ -309,11 +312,14 @@ public final class LogKVServer implements AutoCloseable {
             return;
         }
         closing = true;
-        try (LogKV _ = ownsStore ? store : null;
+        // The compaction is awaited last, because closing a store ends its wait for a flush.
+        try (compactions;
+                LogKV _ = ownsStore ? store : null;
                 Cluster _ = executor.cluster()) {
             try {
                 stopServing();
             } finally {
+                compactions.cancel();
                 release();
             }
             if (store != null && !ownsStore && store.stats().readOnlyReason().isEmpty()) {

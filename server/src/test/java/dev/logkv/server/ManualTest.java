@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Node;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.testing.FakeCluster;
@@ -112,7 +113,13 @@ class ManualTest {
                 ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor()) {
             var executor =
                     new Executor(cluster, loop, options.clock(), options.limits(), options.users());
-            Commands.declare(executor, new Node(null, options.durability(), options::address));
+            Commands.declare(
+                    executor,
+                    new Node(
+                            null,
+                            options.durability(),
+                            options::address,
+                            new Compactions(null, executor)));
             return executor.commands().all();
         }
     }

@@ -154,6 +154,7 @@ class ScriptExecutionTest {
                         "BLPOP q 0",
                         "AUTH x",
                         "CLIENT ID",
+                        "KV.COMPACT START",
                         "CONFIG GET port")) {
             assertThat(eval(command))
                     .as(command)

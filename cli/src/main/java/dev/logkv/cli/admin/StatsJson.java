@@ -31,6 +31,7 @@ final class StatsJson {
             json.writeNumberProperty("entries", stats.entries());
             json.writeNumberProperty("logBytes", stats.logBytes());
             json.writeNumberProperty("diskBytes", stats.diskBytes());
+            json.writeNumberProperty("reclaimableBytes", stats.reclaimableBytes());
             json.writeNumberProperty("freeBytes", stats.freeBytes());
             json.writeNumberProperty("indexBytes", stats.indexBytes());
             json.writeNumberProperty("memoryBudget", stats.memoryBudget());

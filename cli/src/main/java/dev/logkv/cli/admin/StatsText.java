@@ -91,7 +91,8 @@ final class StatsText {
                                                 Humanize.bytes(stats.diskBytes()),
                                                 Humanize.bytes(logBytes),
                                                 Humanize.bytes(tree.bytes()),
-                                                values(tree)));
+                                                values(tree)))
+                        .row("reclaimable", Humanize.bytes(stats.reclaimableBytes()));
         if (!tree.levels().isEmpty()) {
             table.row("compression", compression(compression, tree));
         }

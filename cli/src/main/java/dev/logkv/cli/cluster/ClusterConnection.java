@@ -1,6 +1,7 @@
 package dev.logkv.cli.cluster;
 
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.cli.option.PemFiles;
 import dev.logkv.server.client.BlockingClient;
@@ -41,14 +42,18 @@ final class ClusterConnection implements AutoCloseable {
     /** Checks the arguments and reads the files that they name. The first call connects. */
     static ClusterConnection of(ServerArguments given) throws IOException {
         Endpoint first = Endpoint.parse(given.address);
-        Login login =
-                Login.of(given.user, PasswordSource.read(given.passwordFile, given.streams()));
-        ClientTls tls = tls(given);
-        return new ClusterConnection(
-                first, node -> new BlockingClient(node, login, tls, REPLY_TIMEOUT));
+        return new ClusterConnection(first, connector(given.login, given.streams()));
     }
 
-    private static @Nullable ClientTls tls(ServerArguments given) throws IOException {
+    /** Reads the files that the arguments name, and returns the means to connect with them. */
+    static Function<Endpoint, BlockingClient> connector(LoginArguments given, Streams streams)
+            throws IOException {
+        Login login = Login.of(given.user, PasswordSource.read(given.passwordFile, streams));
+        ClientTls tls = tls(given);
+        return node -> new BlockingClient(node, login, tls, REPLY_TIMEOUT);
+    }
+
+    private static @Nullable ClientTls tls(LoginArguments given) throws IOException {
         if ((given.certificates == null) != (given.key == null)) {
             throw CommandFailure.usage("a client certificate needs both --tls-cert and --tls-key");
         }
@@ -78,13 +83,17 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     private static String advice(ErrorReply refusal) {
+        return refusal.code().equals("ERR") && !refusal.isAboutPassword()
+                ? "; --server must be a node of a LogKV cluster"
+                : loginAdvice(refusal);
+    }
+
+    /** Returns what to add to a refusal's message if another login would help, or nothing. */
+    static String loginAdvice(ErrorReply refusal) {
         if (refusal.isAboutPassword()) {
             return "; check --password-file, --user and " + PasswordSource.VARIABLE;
         }
-        if (refusal.code().equals("NOPERM")) {
-            return "; give a --user that may run it";
-        }
-        return refusal.code().equals("ERR") ? "; --server must be a node of a LogKV cluster" : "";
+        return refusal.code().equals("NOPERM") ? "; give a --user that may run it" : "";
     }
 
     /**

@@ -2,8 +2,7 @@ package dev.logkv.cli.cluster;
 
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.console.Streams;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -20,42 +19,7 @@ final class ServerArguments {
             description = "Client port of any node. Default: 127.0.0.1:6379.")
     String address = "127.0.0.1:6379";
 
-    @Option(
-            names = "--user",
-            paramLabel = "NAME",
-            description = "User in the nodes' ACL files. Default: default.")
-    @Nullable String user;
-
-    @Option(
-            names = "--password-file",
-            paramLabel = "FILE",
-            description =
-                    "File with the user's password. Default: the environment variable"
-                            + " LOGKV_PASSWORD, or no password.")
-    @Nullable Path passwordFile;
-
-    @Option(names = "--tls", description = "Connect with TLS. The other TLS options imply it.")
-    boolean tls;
-
-    @Option(
-            names = "--tls-ca",
-            paramLabel = "FILE",
-            description =
-                    "PEM file with the issuer of the certificates on the nodes' client ports."
-                            + " Default: the authorities that Java trusts.")
-    @Nullable Path authorities;
-
-    @Option(
-            names = "--tls-cert",
-            paramLabel = "FILE",
-            description = "PEM file with a client certificate, if the nodes require one.")
-    @Nullable Path certificates;
-
-    @Option(
-            names = "--tls-key",
-            paramLabel = "FILE",
-            description = "PEM file with that certificate's private key, unencrypted.")
-    @Nullable Path key;
+    @Mixin LoginArguments login = new LoginArguments();
 
     Streams streams() {
         return ((CommandContext) command.root().userObject()).streams();

@@ -31,6 +31,11 @@ public final class CommandFailure extends RuntimeException {
         return failure;
     }
 
+    /** Returns a failure for corruption that a server has reported. */
+    public static CommandFailure corruption(String message) {
+        return new CommandFailure(ExitCodes.DAMAGE, message);
+    }
+
     /** Returns a failure for an input file that is missing or malformed. */
     public static CommandFailure badInput(String message) {
         return new CommandFailure(ExitCodes.BAD_INPUT, message);

@@ -5,8 +5,11 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.console.WatchedWork;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -17,8 +20,19 @@ public final class ProgressTask {
 
     private ProgressTask() {}
 
+    /** Like {@link #of}, for work without a result. */
+    public static void run(Streams streams, String label, Consumer<ProgressListener> work) {
+        of(
+                streams,
+                label,
+                listener -> {
+                    work.accept(listener);
+                    return true;
+                });
+    }
+
     /**
-     * Runs the work and returns its result.
+     * Runs the work and returns its result. Ctrl-C cancels the work at its next report.
      *
      * @param label a one-word name for the progress bar
      */
@@ -26,8 +40,12 @@ public final class ProgressTask {
         var result = new AtomicReference<T>();
         var bytesDone = new AtomicLong();
         var bytesTotal = new AtomicLong();
+        var isAbandoned = new AtomicBoolean();
         ProgressListener listener =
                 (done, total) -> {
+                    if (isAbandoned.get()) {
+                        throw new CancellationException();
+                    }
                     bytesTotal.set(total);
                     bytesDone.set(done);
                 };
@@ -37,6 +55,8 @@ public final class ProgressTask {
                     label,
                     () -> result.set(work.apply(listener)),
                     () -> progress.update(bytesDone.get(), bytesTotal.get()));
+        } finally {
+            isAbandoned.set(true);
         }
         return result.get();
     }

@@ -31,6 +31,11 @@ public final class BucketArguments {
         ReservedBuckets.checkWritable(db, name);
     }
 
+    /** Returns the name, which is empty for the default bucket. */
+    public String name() {
+        return name;
+    }
+
     /** Returns whether a named bucket was selected. */
     public boolean isGiven() {
         return !name.isEmpty();

@@ -1,6 +1,7 @@
 package dev.logkv.cli.shell;
 
 import dev.logkv.LogKV;
+import dev.logkv.cli.admin.CompactCommand;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.CommandTree;
@@ -105,7 +106,7 @@ final class ShellCommands {
         return parameter.paramLabel().equals(StoreDirectory.DIRECTORY);
     }
 
-    /** Hides the directory and the options for opening it in the help; all are still parsed. */
+    /** Hides the directory and the options for reaching a store in the help; all are parsed. */
     private static void hideBeginning(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         for (PositionalParamSpec parameter : List.copyOf(spec.positionalParameters())) {
@@ -114,7 +115,9 @@ final class ShellCommands {
                 spec.add(PositionalParamSpec.builder(parameter).hidden(true).build());
             }
         }
-        for (String name : List.of(StoreArguments.WAIT, CompressionArgument.COMPRESSION)) {
+        var hidden = new ArrayList<>(List.of(StoreArguments.WAIT, CompressionArgument.COMPRESSION));
+        hidden.addAll(CompactCommand.SERVER_OPTIONS);
+        for (String name : hidden) {
             OptionSpec option = spec.findOption(name);
             if (option != null) {
                 spec.remove(option);
@@ -129,6 +132,7 @@ final class ShellCommands {
         spec.usageMessage()
                 .footer(
                         Arrays.stream(spec.usageMessage().footer())
+                                .filter(line -> !line.contains(" --server "))
                                 .map(line -> line.replace(" data", ""))
                                 .map(line -> line.replace("logkv ", ""))
                                 .toArray(String[]::new));

@@ -2,14 +2,16 @@ package dev.logkv.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.Stats.LevelStats;
 import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the {@code flush} and {@code compact} commands. */
 class FlushCompactTest {
@@ -84,16 +86,49 @@ class FlushCompactTest {
     }
 
     @Test
-    void progress_isWhatReachedTheBottom() {
-        LevelStats bottom = new LevelStats(7, true, 1, 1, 1000, 1000, 5, 0);
-        LevelStats flushed = new LevelStats(0, false, 1, 1, 300, 300, 5, 0);
-        LevelStats half = new LevelStats(0, false, 1, 1, 300, 150, 5, 0);
-        var before = SampleStats.of(100, 5, flushed, bottom);
+    void compact_aRange_dropsItsDeletedEntries() {
+        Cli.run("put", store, "--bucket", "other", "a", "1");
+        Cli.run("put", store, "--bucket", "other", "b", "2");
+        Cli.run("compact", store);
+        Cli.run("delete", store, "--bucket", "other", "a");
 
-        assertThat(CompactCommand.done(before, before)).isZero();
-        assertThat(CompactCommand.done(before, SampleStats.of(96, 0, flushed, bottom)))
-                .isEqualTo(100);
-        assertThat(CompactCommand.done(before, SampleStats.of(96, 0, half, bottom))).isEqualTo(250);
-        assertThat(CompactCommand.done(before, SampleStats.of(96, 0, bottom))).isEqualTo(400);
+        Cli.Result result = Cli.run("compact", store, "-b", "other", "--hex", "--prefix", "61");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).containsPattern("(?m)^compacted in .*: .* of tables written$");
+        assertThat(Cli.run("scan", store, "-b", "other").out()).isEqualTo("b\t2\n");
+        assertThat(Cli.run("stats", store).out())
+                .containsPattern("(?m)^ *reclaimable +0 bytes$")
+                .doesNotContain("level 0");
+        assertThat(Cli.run("stats", store, "--json").out()).contains("\"reclaimableBytes\":0");
+    }
+
+    @Test
+    void compact_missingBucket_exits4() {
+        Cli.Result result = Cli.run("compact", store, "--bucket", "other");
+
+        assertThat(result.exitCode()).isEqualTo(4);
+        assertThat(result.err()).contains("there is no bucket 'other'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-q, either a directory or --server",
+        "DIR --server 127.0.0.1:1, either a directory or --server",
+        "DIR --db 1, --db applies only to --server",
+        "DIR --tls, --tls applies only to --server",
+        "DIR --from a --compression lz4, --compression cannot be combined",
+        "--server 127.0.0.1:1 --wait 1s, --wait applies only to a directory",
+        "--server 127.0.0.1:1 --db 1 --bucket b, --db cannot be combined"
+    })
+    void compact_contradictoryArguments_exits2(String arguments, String message) {
+        Cli.Result result =
+                Cli.run(
+                        Stream.of(("compact " + arguments).split(" "))
+                                .map(word -> word.equals("DIR") ? store : word)
+                                .toArray());
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains(message);
     }
 }

@@ -138,6 +138,11 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                     "Free space on the store's file system",
                     Stats::freeBytes);
             gauge(
+                    "logkv.disk.reclaimable",
+                    BaseUnits.BYTES,
+                    "Disk space of overwritten, deleted and expired data",
+                    Stats::reclaimableBytes);
+            gauge(
                     "logkv.compression.ratio",
                     null,
                     "Uncompressed bytes of entries per byte of tables",

@@ -63,6 +63,7 @@ class LogKVMetricsTest {
                 .isZero();
         assertThat(registry.get("logkv.syncs").functionCounter().count()).isPositive();
         assertThat(gauge("logkv.disk")).isPositive();
+        assertThat(gauge("logkv.disk.reclaimable")).isBetween(0.0, gauge("logkv.disk"));
         assertThat(gauge("logkv.corrupt")).isZero();
         assertThat(gauge("logkv.writable")).isEqualTo(1);
     }

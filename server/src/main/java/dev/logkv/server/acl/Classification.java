@@ -55,6 +55,7 @@ public final class Classification {
                 cluster|digest cluster|raftaddress cluster|rebalance cluster|remove cluster|replicas
                 cluster|slaves
                 config|get config|resetstat config|rewrite config|set
+                kv.compact|cancel kv.compact|start kv.compact|status
                 role slowlog|get slowlog|len slowlog|reset
                 """)
                 .forEach(command -> command.with(Flag.ADMIN, Flag.DANGEROUS));

@@ -52,6 +52,7 @@ final class CommandNames {
             config|get config|help config|resetstat config|rewrite config|set
             function|delete function|dump function|flush function|help function|kill function|list
             function|load function|restore function|stats
+            kv.compact|cancel kv.compact|help kv.compact|start kv.compact|status
             latency|doctor latency|graph latency|help latency|histogram latency|history
             latency|latest latency|reset
             memory|doctor memory|help memory|malloc-stats memory|purge memory|stats memory|usage

@@ -73,6 +73,11 @@ public final class BlockingClient implements AutoCloseable {
      * @throws ErrorReply if the reply is an error
      */
     public @Nullable String call(String... command) {
+        return call(encode(command));
+    }
+
+    /** Runs a command like {@link #call(String...)}, whose arguments are any bytes. */
+    public @Nullable String call(List<byte[]> command) {
         try {
             send(command);
             return readText(readLine());
@@ -81,10 +86,10 @@ public final class BlockingClient implements AutoCloseable {
         }
     }
 
-    /** Runs a command like {@link #call}, whose reply is an array of such values. */
+    /** Runs a command like {@link #call(String...)}, whose reply is an array of such values. */
     public List<@Nullable String> callForArray(String... command) {
         try {
-            send(command);
+            send(encode(command));
             String header = readLine();
             if (!header.startsWith("*")) {
                 readText(header);
@@ -110,10 +115,13 @@ public final class BlockingClient implements AutoCloseable {
         }
     }
 
-    private void send(String[] command) throws IOException {
+    private static List<byte[]> encode(String[] command) {
+        return Stream.of(command).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
+    }
+
+    private void send(List<byte[]> command) throws IOException {
         var request = new ReplyBuffer(LogKV.BATCH_BYTES_MAX);
-        request.bulks(
-                Stream.of(command).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList());
+        request.bulks(command);
         out.write(request.toByteArray());
     }
 

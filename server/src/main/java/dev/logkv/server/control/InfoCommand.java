@@ -223,6 +223,7 @@ public final class InfoCommand {
         sum.accept("store_sequence", Stats::sequence);
         sum.accept("store_buckets", Stats::buckets);
         sum.accept("store_disk_bytes", Stats::diskBytes);
+        sum.accept("store_reclaimable_bytes", Stats::reclaimableBytes);
         sum.accept("store_log_bytes", Stats::logBytes);
         sum.accept("store_table_bytes", stats -> stats.tree().bytes());
         report.addDecimal("store_compression_ratio", Stores.compressionRatio(all));
@@ -240,6 +241,10 @@ public final class InfoCommand {
             written += stats.tree().appendedBytes() * stats.tree().writeAmplification();
         }
         report.addDecimal("store_write_amplification", appended == 0 ? 0 : written / appended);
+        CompactionStatus compaction = node.compactions().status();
+        report.add("manual_compaction_state", compaction.state().label());
+        CompactionCommands.numbers(compaction)
+                .forEach((name, number) -> report.add("manual_compaction_" + name, number));
     }
 
     private void keyspace(Call call, Report report) {

@@ -13,4 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param address returns the address on which the server listens
  */
 public record Node(
-        @Nullable LogKV store, Durability durability, Supplier<InetSocketAddress> address) {}
+        @Nullable LogKV store,
+        Durability durability,
+        Supplier<InetSocketAddress> address,
+        Compactions compactions) {}

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * limits themselves, because a batch that the store rejects would fail the whole round.
  */
 public final class BucketCommands {
-    private static final String BOUNDS = "[PREFIX prefix] [FROM key] [TO key]";
+    /** The syntax that {@link #bounds} parses. */
+    public static final String BOUNDS = "[PREFIX prefix] [FROM key] [TO key]";
 
     private BucketCommands() {}
 
@@ -58,6 +59,43 @@ public final class BucketCommands {
         group.read("kv.buckets", 1, "", BucketCommands::buckets)
                 .with(KeyPositions.NONE)
                 .with(Flag.ALL_KEYS);
+    }
+
+    /** Parses the name of a bucket that is not reserved. */
+    public static String bucketName(Call call, int index) {
+        String name;
+        try {
+            name =
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(
+                                    ByteBuffer.wrap(
+                                            limited(
+                                                    call,
+                                                    index,
+                                                    "bucket name",
+                                                    LogKV.BUCKET_NAME_BYTES_MAX)))
+                            .toString();
+        } catch (CharacterCodingException e) {
+            throw new CommandException("ERR the bucket name is not valid UTF-8");
+        }
+        if (call.keyspace().isReserved(name)) {
+            throw new CommandException(
+                    "ERR the bucket '"
+                            + name
+                            + "' is reserved for "
+                            + (Layout.isReserved(name) ? "Redis keys" : "the cluster"));
+        }
+        return name;
+    }
+
+    /** Parses the arguments from an index on as bounds, and returns their intersection. */
+    public static Range bounds(Call call, int from) {
+        Range range = Range.all();
+        for (int i = from; i < call.count(); i += 2) {
+            range = narrow(range, call, i);
+        }
+        return range;
     }
 
     private static void put(Call call) {
@@ -101,10 +139,7 @@ public final class BucketCommands {
     }
 
     private static void deleteRange(Call call) {
-        Range range = Range.all();
-        for (int i = 2; i < call.count(); i += 2) {
-            range = narrow(range, call, i);
-        }
+        Range range = bounds(call, 2);
         BucketView bucket = bucket(call);
         if (bucket.exists()) {
             bucket.deleteRange(range);
@@ -186,30 +221,7 @@ public final class BucketCommands {
     }
 
     private static BucketView bucket(Call call) {
-        String name;
-        try {
-            name =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(
-                                    ByteBuffer.wrap(
-                                            limited(
-                                                    call,
-                                                    1,
-                                                    "bucket name",
-                                                    LogKV.BUCKET_NAME_BYTES_MAX)))
-                            .toString();
-        } catch (CharacterCodingException e) {
-            throw new CommandException("ERR the bucket name is not valid UTF-8");
-        }
-        if (call.keyspace().isReserved(name)) {
-            throw new CommandException(
-                    "ERR the bucket '"
-                            + name
-                            + "' is reserved for "
-                            + (Layout.isReserved(name) ? "Redis keys" : "the cluster"));
-        }
-        return call.keyspace().overlay().bucket(name).at(call.now());
+        return call.keyspace().overlay().bucket(bucketName(call, 1)).at(call.now());
     }
 
     private static byte[] key(Call call, int index) {

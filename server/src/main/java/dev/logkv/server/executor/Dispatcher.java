@@ -101,6 +101,18 @@ public final class Dispatcher {
         laterReply = operation.get().thenApply(result -> reply -> writer.accept(reply, result));
     }
 
+    /**
+     * Runs an action on the event loop when the round's commit has ended, with any result.
+     *
+     * @throws CommandException inside a transaction, which could still be undone
+     */
+    public void afterCommit(Runnable action) {
+        if (isNested) {
+            throw CommandException.notInTransaction();
+        }
+        lane().outbox().afterCommit(_ -> action.run());
+    }
+
     /** Runs an action if the current command, or one that encloses it, is undone. */
     public void onUndo(Runnable action) {
         undoLog.add(action);

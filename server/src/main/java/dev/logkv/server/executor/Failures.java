@@ -10,13 +10,25 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Translates failures of the store and of the server into error replies, and logs them. */
-final class Failures {
+public final class Failures {
     private static final System.Logger LOG = System.getLogger(Failures.class.getName());
 
     /** A failure that repeats for every request is logged only this often. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<Class<?>, Long> loggedNanos = new HashMap<>();
+
+    /** Returns the error reply for a failure. Any thread may call this. */
+    public static String reply(Throwable failure) {
+        return switch (failure) {
+            case LogKVException.OutOfSpace e -> "DISKFULL " + e.getMessage();
+            case LogKVException.Corruption e -> "CORRUPT " + e.getMessage();
+            case LogKVException.ReadOnly e -> "MISCONF " + e.getMessage();
+            case LogKVException e -> "IOERR " + e.getMessage();
+            case OutOfMemoryError _ -> "OOM the server's heap is exhausted";
+            default -> "ERR internal error: " + failure;
+        };
+    }
 
     static CommandException diskFull() {
         return CommandException.abort(
@@ -64,15 +76,7 @@ final class Failures {
     }
 
     private String describe(Throwable failure) {
-        String reply =
-                switch (failure) {
-                    case LogKVException.OutOfSpace e -> "DISKFULL " + e.getMessage();
-                    case LogKVException.Corruption e -> "CORRUPT " + e.getMessage();
-                    case LogKVException.ReadOnly e -> "MISCONF " + e.getMessage();
-                    case LogKVException e -> "IOERR " + e.getMessage();
-                    case OutOfMemoryError _ -> "OOM the server's heap is exhausted";
-                    default -> "ERR internal error: " + failure;
-                };
+        String reply = reply(failure);
         if (isDue(failure)) {
             LOG.log(
                     System.Logger.Level.ERROR,

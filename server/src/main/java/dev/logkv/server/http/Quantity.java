@@ -18,6 +18,7 @@ enum Quantity {
     HEAP_BYTES(false),
     MEMTABLE_BYTES(false),
     DISK_BYTES(false),
+    RECLAIMABLE_BYTES(false),
     TABLE_BYTES(false),
     /** The largest lag of any replica in the cluster. */
     LAG_ENTRIES(false),

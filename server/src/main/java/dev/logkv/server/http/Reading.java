@@ -79,6 +79,7 @@ record Reading(Statistics statistics, List<Stats> stores, @Nullable Topology top
             case HEAP_BYTES -> (double) (runtime.totalMemory() - runtime.freeMemory());
             case MEMTABLE_BYTES -> sum(Stats::indexBytes);
             case DISK_BYTES -> sum(Stats::diskBytes);
+            case RECLAIMABLE_BYTES -> sum(Stats::reclaimableBytes);
             case TABLE_BYTES -> sum(stats -> stats.tree().bytes());
             case LAG_ENTRIES -> lagMax(_ -> true);
             case OWN_LAG_ENTRIES -> lagMax(this::isOwn);

@@ -22,6 +22,7 @@ enum Series {
     HEAP(Quantity.HEAP_BYTES),
     MEMTABLES(Quantity.MEMTABLE_BYTES),
     DISK(Quantity.DISK_BYTES),
+    RECLAIMABLE(Quantity.RECLAIMABLE_BYTES),
     TABLES(Quantity.TABLE_BYTES),
     APPENDED(Quantity.APPENDED_BYTES),
     FLUSHED(Quantity.FLUSHED_BYTES),

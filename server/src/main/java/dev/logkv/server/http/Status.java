@@ -1,5 +1,6 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.control.CompactionStatus;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,8 @@ record Status(
         @Nullable Interval lastMinute,
         History.Range range,
         Collection<History.Point> points,
-        LoopProbe.SlowCommands slowCommands) {
+        LoopProbe.SlowCommands slowCommands,
+        CompactionStatus compaction) {
 
     /**
      * The basic facts.

@@ -1,5 +1,6 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.control.CompactionStatus;
 import dev.logkv.server.control.Stores;
 import dev.logkv.server.executor.SlowLog;
 import dev.logkv.server.spi.Topology;
@@ -7,6 +8,7 @@ import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
 import dev.logkv.server.spi.Topology.Shard;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -42,6 +44,9 @@ final class StatusJson {
         object("history", () -> history(status));
         json.writeNumberProperty("slow_threshold_micros", status.slowCommands().thresholdMicros());
         objects("slow_commands", status.slowCommands().entries(), this::slowCommand);
+        if (status.compaction().state() != CompactionStatus.State.NONE) {
+            object("compaction", () -> compaction(status.compaction()));
+        }
         Topology topology = status.reading().topology();
         if (topology != null) {
             object("cluster", () -> cluster(topology));
@@ -60,6 +65,7 @@ final class StatusJson {
         count("heap_bytes", (long) reading.get(Quantity.HEAP_BYTES));
         count("heap_bytes_max", Runtime.getRuntime().maxMemory());
         count("disk_bytes", (long) reading.get(Quantity.DISK_BYTES));
+        count("reclaimable_bytes", (long) reading.get(Quantity.RECLAIMABLE_BYTES));
         json.writeNumberProperty(
                 "compression_ratio", (float) Stores.compressionRatio(reading.stores()));
         count("headroom_bytes", server.headroomBytes());
@@ -95,6 +101,18 @@ final class StatusJson {
         json.writeStringProperty("command", Printable.command(entry.arguments()));
         json.writeStringProperty("address", entry.address());
         json.writeStringProperty("client_name", Printable.of(entry.clientName()));
+    }
+
+    private void compaction(CompactionStatus compaction) {
+        json.writeStringProperty("state", compaction.state().label());
+        json.writeStringProperty(
+                "scope", Printable.of(compaction.scope().getBytes(StandardCharsets.UTF_8)));
+        count("stores_done", compaction.storesDone());
+        count("stores_total", compaction.storesTotal());
+        count("done_bytes", compaction.doneBytes());
+        count("total_bytes", compaction.totalBytes());
+        count("elapsed_millis", compaction.elapsedMillis());
+        json.writeStringProperty("error", compaction.error());
     }
 
     private void cluster(Topology topology) {

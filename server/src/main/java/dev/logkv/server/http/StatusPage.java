@@ -128,7 +128,8 @@ final class StatusPage {
                 minute,
                 range,
                 history.points(range),
-                probe().slowCommands());
+                probe().slowCommands(),
+                node.compactions().status());
     }
 
     /** Returns the number of keys in the stores. If it is unreadable, adds why and returns -1. */

@@ -26,6 +26,10 @@ public final class Database {
      */
     public record Counts(long keys, long expiring) {}
 
+    /** The buckets in which a database has its {@link #partitionRange}. */
+    public static final List<String> BUCKETS =
+            List.of(Layout.KEYS, Layout.ELEMENTS, Layout.SCORES, Layout.EXPIRY);
+
     /** The partition and the position, which precede the name in an entry's key. */
     static final int KEY_PREFIX_BYTES = Long.BYTES;
 
@@ -139,12 +143,16 @@ public final class Database {
         return new Counts(fields.getLong(), fields.getLong());
     }
 
+    /** Returns the keys of its entries in each of the {@link #BUCKETS}. */
+    public Range partitionRange() {
+        return Range.prefix(inPartition(Bytes.EMPTY));
+    }
+
     /** Deletes all keys, in a time that does not depend on their number. */
     public void flush() {
         // After a repair of the store, the count may be wrong.
         if (counts().keys() != 0 || hasEntries()) {
-            for (String name :
-                    List.of(Layout.KEYS, Layout.ELEMENTS, Layout.SCORES, Layout.EXPIRY)) {
+            for (String name : BUCKETS) {
                 bucket(name).deleteRange(partitionRange());
             }
             bucket(Layout.STATE).delete(countsKey());
@@ -241,10 +249,6 @@ public final class Database {
     private Scan scanFrom(long position) {
         return bucket(Layout.KEYS)
                 .scan(Range.of(entryKey(position, Bytes.EMPTY), partitionRange().to()));
-    }
-
-    private Range partitionRange() {
-        return Range.prefix(inPartition(Bytes.EMPTY));
     }
 
     private byte[] inPartition(byte[] key) {

@@ -46,6 +46,13 @@ class PermissionsTest extends AclServer {
     }
 
     @Test
+    void compaction_isAdmin_andNotInTheCategoryOfBuckets() {
+        denied(user("bucket~* +@bucket"), noCommand("kv.compact|start"), "KV.COMPACT START");
+        denied(user("+@all -@dangerous"), noCommand("kv.compact|cancel"), "KV.COMPACT CANCEL");
+        allowed(user("+@admin"), "KV.COMPACT START", "KV.COMPACT STATUS", "KV.COMPACT CANCEL");
+    }
+
+    @Test
     void commandRules_inOrder_theLastDecides() {
         RespClient client =
                 user(

@@ -26,6 +26,9 @@ abstract class StoreFailureSuite {
     final SimulatedFileSystem simulated = SimulatedFileSystem.inMemory();
     final AtomicLong millis = new AtomicLong(System.currentTimeMillis());
 
+    /** A write that waits for this timeout makes the client's read time out first. */
+    final Options.Builder storeOptions = Options.builder().stallTimeout(Duration.ofSeconds(90));
+
     FileSystem files = simulated;
     Path directory = Path.of("/store");
     LogKV store;
@@ -40,9 +43,7 @@ abstract class StoreFailureSuite {
                         InstantSource.system(),
                         new SplittableRandom(1),
                         Arena::allocate);
-        // A write that waits for this timeout makes the client's read time out first.
-        Options options = Options.builder().stallTimeout(Duration.ofSeconds(90)).build();
-        store = StoreOpener.open(environment, directory, options);
+        store = StoreOpener.open(environment, directory, storeOptions.build());
         server =
                 LogKVServer.start(
                         store,

@@ -53,6 +53,18 @@ class StatusPageTest {
     }
 
     @Test
+    void status_afterAManualCompaction_hasItsResult() throws IOException {
+        assertThat(status(server.server()).has("compaction")).isFalse();
+        server.run("KV.COMPACT START BUCKET \u0001");
+        server.client().runUntil("KV.COMPACT STATUS", reply -> reply.contains("failed"));
+
+        assertThat(status(server.server()).toString())
+                .contains("\"reclaimable_bytes\":0,")
+                .contains("\"state\":\"failed\",\"scope\":\"bucket '\\\\x01'\"");
+        assertThat(Http.get(server.server(), "/metrics")).contains("logkv_disk_reclaimable_bytes{");
+    }
+
+    @Test
     void range_selectsTheResolution() throws IOException {
         assertThat(Http.get(server.server(), "/status.json?range=day"))
                 .contains("\"seconds\":86400,\"step_seconds\":240,");

@@ -1,5 +1,6 @@
 package dev.logkv.tests.cluster.clients;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +18,10 @@ import io.lettuce.core.cluster.pubsub.RedisClusterPubSubAdapter;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.StatusOutput;
 import io.lettuce.core.protocol.CommandArgs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -202,6 +209,33 @@ class JavaClientsTest extends SharedCluster {
     }
 
     @Test
+    void compact_onAFollower_erasesFromItsStoresAndIsNotReplicated() {
+        RedisClusterClient jedis = jedis(RedisClusterClient.DEFAULT_MAX_ATTEMPTS);
+        String secret = "a value to erase";
+        TestNode follower = seed();
+        keys("erased").forEach(key -> jedis.set(key, secret));
+        cluster.assertEqualDigests();
+        Await.until(() -> assertThat(storesWith(follower, secret)).isEqualTo(shards));
+        keys("erased").forEach(jedis::del);
+        cluster.assertEqualDigests();
+
+        for (String scope : List.of(" DB 0", "")) {
+            assertThat(follower.run("KV.COMPACT START" + scope)).startsWith(":");
+            Await.until(
+                    () ->
+                            assertThat(follower.run("KV.COMPACT STATUS"))
+                                    .contains("state, done", "stores_done, :" + shards));
+        }
+
+        Await.until(() -> assertThat(storesWith(follower, secret)).isZero());
+        assertThat(cluster.runningNodes())
+                .filteredOn(node -> !node.run("KV.COMPACT STATUS").contains("state, none"))
+                .containsExactly(follower);
+        keys("erased").forEach(key -> jedis.set(key, "new"));
+        assertThat(cluster.assertEqualDigests()).isEqualTo(3 * shards);
+    }
+
+    @Test
     @Order(LAST - 1)
     @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "needs -Pclients")
     void clients_leaderTerminated_continueAndLoseNothing() {
@@ -238,6 +272,26 @@ class JavaClientsTest extends SharedCluster {
                             "Lettuce", true, lettuce(AT_LEAST_ONCE).connect().sync()::rpush));
         }
         return writers;
+    }
+
+    /** Returns how many of a node's stores have a file that contains a text. */
+    private long storesWith(TestNode node, String text) {
+        return IntStream.range(0, shards)
+                .filter(shard -> contains(node.store(shard), text))
+                .count();
+    }
+
+    private static boolean contains(Path store, String text) {
+        try (Stream<Path> files = Files.walk(store)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (!file.endsWith("LOCK") && Files.readString(file, ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private RedisClusterClient jedis(int attempts) {

@@ -41,7 +41,7 @@ const CHARTS = [
     title: 'Disk',
     note: (status) => (status.cluster ? 'The stores, without the Raft logs' : 'Log, tables and preallocated files'),
     unit: BYTES,
-    lines: { disk: 'Total', tables: 'Tables' },
+    lines: { disk: 'Total', tables: 'Tables', reclaimable: 'Reclaimable' },
   },
   { title: 'Clients', note: 'Connections', unit: COUNT, lines: { clients: 'Connected', blocked_clients: 'Blocked' } },
   {

@@ -98,6 +98,7 @@ function showData() {
   ].map((text) => element('li', text)));
   update(byId('resolution'), `A point every ${format.duration(history.step_seconds)}`);
   showTiles(status);
+  showCompaction(status);
   showCluster(cluster);
   showCharts(status);
   showSlowCommands(status);
@@ -112,9 +113,29 @@ function showTiles({ server, cluster, last_minute: minute }) {
     ['Keys', (server.keys < 1e9 ? format.count : format.compact)(server.keys), cluster ? 'on this node' : 'in all databases'],
     ['Clients', format.count(server.clients), `${format.count(server.blocked_clients)} blocked`],
     ['Heap', format.bytes(server.heap_bytes), `of ${format.bytes(server.heap_bytes_max)}`],
-    ['Disk', format.bytes(server.disk_bytes), headroom + compression],
+    ['Disk', format.bytes(server.disk_bytes), `${format.bytes(server.reclaimable_bytes)} reclaimable, ${headroom}${compression}`],
   ].map(([label, value, remark]) =>
     element('div', element('dt', label), element('dd.value', value), element('dd.muted', remark))));
+}
+
+function showCompaction({ compaction, cluster }) {
+  const section = byId('compaction');
+  section.hidden = !compaction;
+  if (!compaction) {
+    return;
+  }
+  const { state, scope, error, done_bytes: done, total_bytes: total } = compaction;
+  const progress = section.querySelector('progress');
+  progress.hidden = state !== 'running' && state !== 'waiting';
+  progress.value = total > 0 ? done / total : 0;
+  update(section.querySelector('p'), scope === 'all' ? 'All data' : format.capitalize(scope));
+  update(section.querySelector('ul'), ...[
+    element('li', state === 'waiting' ? 'Waiting for a replica' : format.capitalize(state)),
+    element('li', `${format.bytes(done)} of ${format.bytes(total)}`),
+    cluster && element('li', `${compaction.stores_done} of ${compaction.stores_total} replicas`),
+    element('li', format.duration(compaction.elapsed_millis / 1000)),
+    error && element('li.alert', error),
+  ].filter(Boolean));
 }
 
 buttons.forEach((button) => button.addEventListener('click', () => location.replace(`#${button.value}`)));
