@@ -215,7 +215,7 @@ class ReplicationTest {
         TestNode follower = cluster.followers(0).getFirst();
         LogKV store = follower.replica(0).store();
         UUID storeId = store.storeId();
-        store.compact(store.findBucket(TestNode.BUCKET), Range.all());
+        store.compactRange(store.findBucket(TestNode.BUCKET), Range.all());
         store.compact();
         follower.close();
         cluster.put(0, "missed", "v");

@@ -155,10 +155,10 @@ public final class CompactCommand implements Callable<Integer> {
 
     private Consumer<ProgressListener> work(LogKV db, @Nullable Range range) {
         if (range == null) {
-            return db::compact;
+            return db::compactAll;
         }
         Bucket selected = bucket.existing(db);
-        return listener -> db.compact(selected, range, listener);
+        return listener -> db.compactRange(selected, range, listener);
     }
 
     /** Makes the directory optional, which it is for no other command. */

@@ -83,7 +83,7 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
     private static final double QUIET_FACTOR = 1.3;
 
     private static final int QUIET_SEGMENTS = 4;
-    private static final double LOADED_FACTOR = 2.1;
+    private static final double LOADED_FACTOR = 2.3;
     private static final int LOADED_SEGMENTS = 8;
 
     /** The bytes that compaction may write per byte that was removed or written. */

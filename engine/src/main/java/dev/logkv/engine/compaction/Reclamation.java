@@ -40,7 +40,7 @@ final class Reclamation {
     private static final int OVERHEAD_PART = 16;
 
     /** Writers are throttled above this many times the live bytes in garbage that they caused. */
-    private static final double DEBT_FREE_SHARE = 1.15;
+    private static final double DEBT_FREE_SHARE = 1.2;
 
     /** The same limit for a small store, in segments. */
     private static final double DEBT_FREE_SEGMENTS = 7;

@@ -29,7 +29,7 @@ sealed interface CompactionScope {
 
         @Override
         public List<Consumer<ProgressListener>> steps(LogKV store) {
-            return List.of(store::compact);
+            return List.of(store::compactAll);
         }
     }
 
@@ -68,6 +68,6 @@ sealed interface CompactionScope {
         Bucket bucket = store.findBucket(name);
         return bucket == null
                 ? Stream.empty()
-                : Stream.of(listener -> store.compact(bucket, range, listener));
+                : Stream.of(listener -> store.compactRange(bucket, range, listener));
     }
 }

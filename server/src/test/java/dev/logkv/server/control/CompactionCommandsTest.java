@@ -220,7 +220,7 @@ class CompactionCommandsTest {
         volatile boolean isClosed;
 
         SlowStore(LogKV real) {
-            store = override(LogKV.class, real, "compact", this::compact);
+            store = override(LogKV.class, real, "compactAll", this::compact);
         }
 
         private Object compact(Object[] arguments) {
