@@ -35,7 +35,7 @@ public record Pressure(
     private static final double SHARE_WHEN_IDLE = 0.2;
 
     /** The same at full speed. A compaction then writes about one byte per byte that it frees. */
-    private static final double SHARE_UNDER_LOAD = 1.05;
+    private static final double SHARE_UNDER_LOAD = 1;
 
     /**
      * A segment divided by this is the least garbage that matters. It is also the bytes per second
