@@ -75,11 +75,24 @@ public final class GarbageSurvey {
             long nowMillis) {}
 
     /** What a result depends on, apart from its table and the clock. */
-    private record Basis(long log, int quarantinedRuns, List<Long> snapshots) {}
+    private record Basis(long log, int quarantinedRuns, List<Long> snapshots) {
+
+        /** Returns whether nothing has happened since an earlier basis but unflushed writes. */
+        boolean hasTablesOf(Basis before) {
+            return log == before.log
+                    && quarantinedRuns == before.quarantinedRuns
+                    && older().equals(before.older());
+        }
+
+        private List<Long> older() {
+            return snapshots.subList(0, snapshots.size() - 1);
+        }
+    }
 
     /** A table's sample and last result. */
     private static final class Measured {
         @Nullable List<SampledEntry> sample;
+        Liveness.Flushed flushed = Liveness.Flushed.NONE;
         TableGarbage garbage = TableGarbage.NONE;
         @Nullable Basis basis;
         long cutEntries;
@@ -88,7 +101,7 @@ public final class GarbageSurvey {
         long millis = Long.MIN_VALUE;
     }
 
-    private record Stale(Run run, TableMeta meta, Measured measured) {}
+    private record Stale(Run run, TableMeta meta, Measured measured, boolean isOnlyWritten) {}
 
     private final long hashSeed;
     private Map<Long, Measured> tables = Map.of();
@@ -127,7 +140,13 @@ public final class GarbageSurvey {
                             || measured.cutEntries != table.meta().cutEntries()
                             || millis - measured.millis >= resultMillis;
             if (isDue && checks < CHECKS_MAX && !progress.isStopped()) {
-                checks += update(table, subject, liveness, storeBytes);
+                checks +=
+                        table.isOnlyWritten()
+                                ? measured.flushed.survivors().size()
+                                : update(table, subject, liveness, storeBytes);
+                measured.garbage =
+                        ifReadable(
+                                () -> liveness.withMemtables(measured.flushed), TableGarbage.NONE);
                 measured.basis = basis;
                 measured.millis = millis;
                 updated++;
@@ -147,11 +166,15 @@ public final class GarbageSurvey {
                 Measured measured = tables.get(meta.number());
                 measured = measured == null ? new Measured() : measured;
                 listed.put(meta.number(), measured);
-                if (!basis.equals(measured.basis)
-                        || measured.cutEntries != meta.cutEntries()
-                        || subject.nowMillis() < measured.expiryFromMillis
-                        || subject.nowMillis() >= measured.nextExpiryMillis) {
-                    stale.add(new Stale(run, meta, measured));
+                Basis before = measured.basis;
+                boolean isOnlyWritten =
+                        before != null
+                                && basis.hasTablesOf(before)
+                                && measured.cutEntries == meta.cutEntries()
+                                && subject.nowMillis() >= measured.expiryFromMillis
+                                && subject.nowMillis() < measured.nextExpiryMillis;
+                if (!isOnlyWritten || !basis.equals(before)) {
+                    stale.add(new Stale(run, meta, measured, isOnlyWritten));
                 }
             }
         }
@@ -163,7 +186,9 @@ public final class GarbageSurvey {
         return stale;
     }
 
-    /** Measures one table, and returns the number of checks that this counts as. */
+    /**
+     * Checks one table against the others, and returns the number of checks that this counts as.
+     */
     private int update(Stale stale, Subject subject, Liveness liveness, long storeBytes) {
         TableMeta meta = stale.meta();
         Measured measured = stale.measured();
@@ -180,8 +205,9 @@ public final class GarbageSurvey {
                                 Sample.EMPTY);
         List<SampledEntry> sample = drawn.entries();
         measured.sample = sample;
-        measured.garbage =
-                ifReadable(() -> liveness.of(stale.run(), meta, sample), TableGarbage.NONE);
+        measured.flushed =
+                ifReadable(
+                        () -> liveness.ofTables(stale.run(), meta, sample), Liveness.Flushed.NONE);
         measured.cutEntries = meta.cutEntries();
         boolean expires = meta.properties().expiring() > 0;
         measured.expiryFromMillis = expires ? subject.nowMillis() : Long.MIN_VALUE;

@@ -11,6 +11,7 @@ import dev.logkv.engine.table.TableSampler;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -37,8 +38,18 @@ final class Liveness {
         this.nowMillis = subject.nowMillis();
     }
 
-    /** Returns the garbage of a table, given a sample of it. */
-    TableGarbage of(Run run, TableMeta meta, List<SampledEntry> sample) {
+    /**
+     * The garbage of a table apart from the memtables. Further writes do not change it.
+     *
+     * @param survivors the rest of the sample, with the weights that are not garbage
+     */
+    record Flushed(Bytes own, Bytes shadowed, List<SampledEntry> survivors) {
+
+        static final Flushed NONE = new Flushed(Bytes.NONE, Bytes.NONE, List.of());
+    }
+
+    /** Checks a sample of a table against the tables. */
+    Flushed ofTables(Run run, TableMeta meta, List<SampledEntry> sample) {
         TableProperties properties = meta.properties();
         Table table = tables.apply(meta.number());
         RunLookup newer = RunLookup.above(run, version, tables).overlapping(meta);
@@ -49,7 +60,7 @@ final class Liveness {
         long deletions = dropsDeletions ? TableSampler.rangeDeletionBytes(table) : 0;
         Bytes own = new Bytes(Math.min(cut + deletions, properties.fileBytes()), 0);
         Bytes shadowed = Bytes.NONE;
-        Bytes unflushed = Bytes.NONE;
+        List<SampledEntry> survivors = new ArrayList<>();
         for (SampledEntry entry : sample) {
             int stripe = stripes.of(entry.sequence());
             if (stripe == stripes.count() || entry.key().compareTo(meta.first()) < 0) {
@@ -69,8 +80,21 @@ final class Liveness {
             }
             if (dead < entry.bytes() && newer.seemsToHide(entry.key(), snapshot)) {
                 shadowed = shadowed.plus(bytes(entry, entry.bytes() - dead));
-            } else if (dead < entry.bytes() && isHiddenByMemtable(entry, snapshot)) {
-                unflushed = unflushed.plus(bytes(entry, entry.bytes() - dead));
+            } else if (dead < entry.bytes()) {
+                survivors.add(dead == 0 ? entry : entry.scaled(1 - (double) dead / entry.bytes()));
+            }
+        }
+        return new Flushed(own, shadowed, survivors);
+    }
+
+    /** Adds what the memtables hide. */
+    TableGarbage withMemtables(Flushed flushed) {
+        Bytes own = flushed.own();
+        Bytes shadowed = flushed.shadowed();
+        Bytes unflushed = Bytes.NONE;
+        for (SampledEntry entry : flushed.survivors()) {
+            if (isHiddenByMemtable(entry)) {
+                unflushed = unflushed.plus(bytes(entry, entry.bytes()));
             }
         }
         return new TableGarbage(own, shadowed, unflushed);
@@ -80,7 +104,7 @@ final class Liveness {
     long ofLog(List<SampledEntry> sample) {
         long bytes = 0;
         for (SampledEntry entry : sample) {
-            if (isHiddenByMemtable(entry, stripes.end(stripes.of(entry.sequence())))) {
+            if (isHiddenByMemtable(entry)) {
                 bytes += entry.bytes();
             } else if (entry.expiryMillis() <= nowMillis) {
                 bytes += entry.valueBytes();
@@ -96,7 +120,8 @@ final class Liveness {
                         .mayContain(entry.key(), stripes.end(stripe - 1));
     }
 
-    private boolean isHiddenByMemtable(SampledEntry entry, long snapshot) {
+    private boolean isHiddenByMemtable(SampledEntry entry) {
+        long snapshot = stripes.end(stripes.of(entry.sequence()));
         BucketKey key = entry.key();
         long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
         long sequence = entry.sequence();

@@ -7,13 +7,16 @@ import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Scheduler;
-import java.util.List;
+import java.util.Arrays;
 
 /**
  * Runs the {@link GarbageSurvey} on an open store, and publishes its results to the metrics and the
  * throttle. Thread-safe; only {@link #measure} blocks.
  */
 public final class GarbageMeter {
+
+    /** Only the newest memtables are searched. Many pile up if flushes fail. */
+    private static final int MEMTABLES_MAX = 4;
 
     private final ReadState state;
     private final Snapshots snapshots;
@@ -45,7 +48,7 @@ public final class GarbageMeter {
                     new GarbageSurvey.Subject(
                             view.version(),
                             view.tables(),
-                            List.of(view.memtables()),
+                            Arrays.stream(view.memtables()).limit(MEMTABLES_MAX).toList(),
                             snapshots.sequences(),
                             nowMillis);
             Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, progress);
