@@ -39,8 +39,9 @@ import java.util.Optional;
  * @param refusedWrites the number of writes and bulk loads that failed because of a full disk or
  *     the {@link Options#stallTimeout}; these failures leave the store writable
  * @param reclaimableBytes the part of {@code diskBytes} that overwritten, deleted and expired data
- *     takes, flushed or not, unless a snapshot can see it. It is measured by sampling, about once a
- *     second during writes, and is usually within 3% of the store's size
+ *     takes, flushed or not, unless a snapshot can see it. It includes the parts of value segments
+ *     whose small values were flushed to tables. It is measured by sampling, about once a second
+ *     during writes, and is usually within 3% of the store's size
  */
 public record Stats(
         long sequence,

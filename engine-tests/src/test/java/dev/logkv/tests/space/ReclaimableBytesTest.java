@@ -71,7 +71,9 @@ class ReclaimableBytesTest {
         assertThat(flushed).as("flushed").isCloseTo(stored / 3, within(stored / 8));
         db.close();
         store = open(store.clock());
-        assertThat(measure()).as("after a restart").isEqualTo(flushed);
+        assertThat(store.db().stats().reclaimableBytes())
+                .as("at once after a restart")
+                .isEqualTo(flushed);
         store.db().compact();
         assertThat(measure()).isZero();
     }

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.compaction.Plan.Target;
+import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.version.Run;
@@ -70,9 +71,9 @@ public final class Compactor {
                         move(version, sources, moved, target);
                 case Plan.Merge merge -> merge(merge, step);
                 case Plan.Rewrite rewrite -> rewrite(rewrite, step);
-                case Plan.Sweep(TableOfRun table) ->
+                case Plan.Sweep(TableOfRun table, KeySpan span) ->
                         new TableRewriter(step, find(version, table.run()), tableOf(version, table))
-                                .sweep();
+                                .sweep(span);
             };
         } catch (UncheckedIOException failure) {
             throw failure.getCause();

@@ -195,7 +195,7 @@ public record ManualCompaction(
                             Plan.AwaitSpace(),
                             Plan.Flush(_),
                             Plan.Drop(_),
-                            Plan.Sweep(_) ->
+                            Plan.Sweep(_, _) ->
                             false;
                 };
         long newest =

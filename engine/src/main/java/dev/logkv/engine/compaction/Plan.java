@@ -1,5 +1,6 @@
 package dev.logkv.engine.compaction;
 
+import dev.logkv.engine.entry.KeySpan;
 import java.util.List;
 import java.util.Set;
 
@@ -59,9 +60,9 @@ public sealed interface Plan {
 
     /**
      * Rewrites one table in place, if it has entries that other runs make obsolete. That takes a
-     * lookup for each entry.
+     * lookup for each entry in the span.
      */
-    record Sweep(TableOfRun table) implements Plan {}
+    record Sweep(TableOfRun table, KeySpan span) implements Plan {}
 
     /**
      * The run that tables are moved or compacted into.

@@ -72,7 +72,7 @@ public record RangeCompaction(
     RangeCompaction after(Plan plan, Version before, Outcome outcome) {
         Set<Long> left = new HashSet<>(tables);
         Map<Long, Long> more = new HashMap<>(garbage);
-        if (plan instanceof Plan.Sweep(TableOfRun table)) {
+        if (plan instanceof Plan.Sweep(TableOfRun table, _)) {
             left.remove(table.number());
         } else if (outcome.edit().changes().stream().anyMatch(this::consumes)
                 && new Tree(before)

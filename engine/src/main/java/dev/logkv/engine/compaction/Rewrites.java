@@ -70,7 +70,7 @@ final class Rewrites {
         }
         TableMeta table = Objects.requireNonNull(tree.find(place.run()).table(place.number()));
         return space.bytesOf(table) < input.freeBytes()
-                ? new Plan.Sweep(place)
+                ? new Plan.Sweep(place, Objects.requireNonNull(input.backlog().range()).span())
                 : new Plan.AwaitSpace();
     }
 

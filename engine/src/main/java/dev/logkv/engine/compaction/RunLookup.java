@@ -77,8 +77,10 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 key,
                 false,
                 table ->
-                        contains(table, key, snapshot)
-                                || covering(table, key, snapshot) != RangeDeletions.NOT_COVERED);
+                        covering(table, key, snapshot) != RangeDeletions.NOT_COVERED
+                                // A wrong "no" only keeps an entry, so only a "yes" is verified.
+                                || (newestIn(table, key, snapshot) > 0
+                                        && contains(table, key, snapshot)));
     }
 
     /** Like {@link #hides}, for estimates only. */

@@ -40,6 +40,9 @@ public final class TableRewriter {
     private final RunLookup newer;
     private final Stripes stripes;
 
+    /** The only keys that are looked up in newer runs, or null for all. */
+    private @Nullable KeySpan span;
+
     /** Whether the value of the current operation is corrupt. */
     private boolean isValueCorrupt;
 
@@ -114,18 +117,25 @@ public final class TableRewriter {
     }
 
     private boolean isHidden(EntryCursor entry) {
+        Operation operation = entry.operation();
+        if (span != null
+                && (span.from().compareTo(operation) > 0 || span.to().compareTo(operation) <= 0)) {
+            return false;
+        }
         int stripe = stripes.of(entry.sequence());
         return stripe < stripes.count()
-                && newer.hides(BucketKey.of(entry.operation()), stripes.end(stripe));
+                && newer.hides(BucketKey.of(operation), stripes.end(stripe));
     }
 
     /**
      * Rewrites an intact table if it may have garbage, and also drops the tombstones that shadow
      * nothing in older runs. The caller has checked that there is space for it.
      *
+     * @param keys the keys whose overwritten and deleted entries are to be dropped
      * @return an empty edit if the table has no garbage, or null if the step was cancelled
      */
-    @Nullable Outcome sweep() throws IOException {
+    @Nullable Outcome sweep(KeySpan keys) throws IOException {
+        span = keys;
         if (!ManualCompaction.mayHaveGarbage(meta, context.nowMillis()) && !hasDeadEntry()) {
             return context.progress().isStopped() ? null : Outcome.NONE;
         }

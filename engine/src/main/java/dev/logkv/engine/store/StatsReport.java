@@ -168,9 +168,12 @@ final class StatsReport {
                 uncompressedBytes);
     }
 
-    /** A read-only store has no compaction task that would measure it. */
+    /**
+     * A read-only store has no compaction task that would measure it. In another, it may not have
+     * yet.
+     */
     private static long reclaimableBytes(StoreParts parts) {
-        if (parts.health().isForReading()) {
+        if (parts.health().isForReading() || !parts.garbage().hasMeasured()) {
             long nowMillis = parts.snapshots().expiryMillis(parts.expiryClock());
             Progress untilClosed = new Progress(parts.health()::isClosed);
             try {

@@ -26,6 +26,7 @@ public final class GarbageMeter {
     private final GarbageSurvey survey;
 
     private volatile long reclaimableBytes;
+    private volatile boolean hasMeasured;
     private volatile double debt;
 
     public GarbageMeter(ReadState state, Snapshots snapshots, Scheduler scheduler, long hashSeed) {
@@ -53,10 +54,15 @@ public final class GarbageMeter {
                             nowMillis);
             Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, progress);
             reclaimableBytes = garbage.reclaimableBytes(view.version());
+            hasMeasured = true;
             return garbage;
         } finally {
             state.unpin(view);
         }
+    }
+
+    public boolean hasMeasured() {
+        return hasMeasured;
     }
 
     /** Returns the result of the last measurement. */
