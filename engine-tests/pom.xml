@@ -111,7 +111,6 @@
                                 <logkv.damage.log>60000</logkv.damage.log>
                                 <logkv.damage.tables>500000</logkv.damage.tables>
                                 <logkv.bugs.stride>1</logkv.bugs.stride>
-                                <logkv.bound.stride>1</logkv.bound.stride>
                                 <logkv.heap.stride>1</logkv.heap.stride>
                                 <logkv.map.stride>1</logkv.map.stride>
                                 <logkv.kill.count>100</logkv.kill.count>

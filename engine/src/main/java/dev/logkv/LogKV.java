@@ -493,8 +493,9 @@ public interface LogKV extends Bucket, AutoCloseable {
     void compact();
 
     /**
-     * Like {@link #compact()}, with progress. To cancel, throw from the listener: the completed
-     * steps are kept, and the exception propagates.
+     * Like {@link #compact()}, with progress. The total is 0 until the work begins, and grows as
+     * dead values are found. To cancel, throw from the listener: the completed steps are kept, and
+     * the exception propagates.
      */
     default void compactAll(ProgressListener listener) {
         compact();

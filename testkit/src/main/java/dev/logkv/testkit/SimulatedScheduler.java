@@ -42,6 +42,7 @@ public final class SimulatedScheduler implements Scheduler {
     private final SplittableRandom random;
     private final VirtualClock clock;
 
+    private int turnsMax = TURNS_MAX;
     private boolean failsOnThrow = true;
     private long now;
     private @Nullable SimulatedWorker current;
@@ -235,8 +236,13 @@ public final class SimulatedScheduler implements Scheduler {
         return true;
     }
 
+    /** Reports a livelock after fewer turns, for tests in which each turn may do much work. */
+    public void limitTurns(int turns) {
+        turnsMax = turns;
+    }
+
     private void checkTurns(int turns) {
-        if (turns > TURNS_MAX) {
+        if (turns > turnsMax) {
             throw fail(
                     String.format(
                             Locale.ROOT, "livelock: %,d turns, and a worker is ready still", turns),

@@ -137,8 +137,14 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
             this.fs = fs;
             this.random = new SplittableRandom(scenario.seed);
             this.keys = DATA_BYTES / (scenario.sizes == Sizes.SEPARATED ? 2_000 : 300);
-            this.store = SimulatedStore.open(fs, OPTIONS, scenario.seed, clock);
+            this.store = open();
             this.db = store.db();
+        }
+
+        private SimulatedStore open() {
+            SimulatedStore opened = SimulatedStore.open(fs, OPTIONS, scenario.seed, clock);
+            opened.scheduler().limitTurns(5_000); // endless rewriting takes no virtual time
+            return opened;
         }
 
         void run() {
@@ -159,7 +165,7 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
             long appended = db.stats().tree().appendedBytes() - start.appendedBytes();
             if (scenario.event == Event.RESTART) {
                 db.close();
-                store = SimulatedStore.open(fs, OPTIONS, scenario.seed, clock);
+                store = open();
                 db = store.db();
             }
             start = db.stats().tree();

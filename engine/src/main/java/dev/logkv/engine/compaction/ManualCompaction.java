@@ -88,22 +88,25 @@ public record ManualCompaction(
                 && dueSegments(version).isEmpty();
     }
 
-    /** Returns the size of the backlog's tables and values that have not been compacted yet. */
-    public long remainingBytes(Version version) {
-        Set<Long> due = dueSegments(version);
+    /** Returns the size of the backlog's tables that have not been compacted yet. */
+    public long remainingTableBytes(Version version) {
         return new Tree(version)
-                        .tables().stream()
-                                .filter(
-                                        table ->
-                                                range == null
-                                                        ? table.number() <= newestTable
-                                                        : range.tables().contains(table.number()))
-                                .mapToLong(TableMeta::liveBytes)
-                                .sum()
-                + version.segments().stream()
-                        .filter(segment -> due.contains(segment.id()))
-                        .mapToLong(SegmentMeta::liveBytes)
+                .tables().stream()
+                        .filter(
+                                table ->
+                                        range == null
+                                                ? table.number() <= newestTable
+                                                : range.tables().contains(table.number()))
+                        .mapToLong(TableMeta::liveBytes)
                         .sum();
+    }
+
+    /** Returns the size of the values to move. It grows as compactions find dead values. */
+    public long remainingValueBytes(Version version) {
+        return version.segments().stream()
+                .filter(this::isDue)
+                .mapToLong(SegmentMeta::liveBytes)
+                .sum();
     }
 
     private boolean hasRunIn(Tree tree) {
@@ -115,7 +118,7 @@ public record ManualCompaction(
         return range == null ? Optional.empty() : range.next(version);
     }
 
-    /** Returns whether the last step was a sweep. */
+    /** Returns whether the last step was a sweep or rewrite for a range. */
     boolean hadTurn() {
         return range != null && range.hadTurn();
     }

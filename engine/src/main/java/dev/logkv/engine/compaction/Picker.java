@@ -80,16 +80,20 @@ public final class Picker {
             return new Plan.Drop(input.garbage().hidden());
         }
         Tree tree = new Tree(version);
-        // A range's sweeps alternate with other steps while writers are throttled.
-        Supplier<Plan> sweep = () -> rewrites.sweep(version, tree, input);
-        Plan plan =
-                input.backlog().hadTurn() && debt(version) > 0 ? new Plan.Nothing() : sweep.get();
+        // A range goes first, but alternates with other steps while writers are throttled.
+        Supplier<Plan> manual =
+                () ->
+                        orElse(
+                                rewrites.sweep(version, tree, input),
+                                () -> rewrites.ofBacklog(version, tree, input));
+        ManualCompaction backlog = input.backlog();
+        boolean isFirst = backlog.range() != null && !(backlog.hadTurn() && debt(version) > 0);
+        Plan plan = isFirst ? manual.get() : new Plan.Nothing();
         Round round = chooseRound(tree, input);
         if (round != null) {
             plan = orElse(plan, () -> ofRound(version, tree, round, input));
         }
-        plan = orElse(plan, sweep);
-        plan = orElse(plan, () -> rewrites.ofBacklog(version, tree, input));
+        plan = orElse(plan, manual);
         return orElse(plan, () -> reclaim(version, tree, input));
     }
 

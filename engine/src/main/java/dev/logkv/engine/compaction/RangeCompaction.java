@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param span the key range
  * @param tables the numbers of the tables that are left to sweep
  * @param garbage the reclaimable bytes of each value segment at the start, by id
- * @param hadTurn whether the last step was a sweep
+ * @param hadTurn whether the last step was a sweep or a rewrite
  */
 public record RangeCompaction(
         KeySpan span, Set<Long> tables, Map<Long, Long> garbage, boolean hadTurn) {
@@ -81,7 +81,8 @@ public record RangeCompaction(
             within(span, outcome.tables()).forEach(table -> left.add(table.number()));
             outcome.segments().forEach(segment -> more.put(segment.id(), 0L));
         }
-        return new RangeCompaction(span, left, more, plan instanceof Plan.Sweep);
+        return new RangeCompaction(
+                span, left, more, plan instanceof Plan.Sweep || plan instanceof Plan.Rewrite);
     }
 
     private boolean consumes(VersionChange change) {

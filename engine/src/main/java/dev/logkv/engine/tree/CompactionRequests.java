@@ -47,10 +47,8 @@ final class CompactionRequests {
             return isCancelled;
         }
 
-        /** Reports the work that is left; the first call sets the total. For the task only. */
-        void report(long remainingBytes) {
-            long total = totalBytes == 0 ? remainingBytes : totalBytes;
-            long progress = Math.max(doneBytes, total - remainingBytes);
+        /** Reports the progress. Neither number may fall. For the task only. */
+        void report(long progress, long total) {
             if (total != totalBytes || progress != doneBytes) {
                 totalBytes = total;
                 doneBytes = progress;

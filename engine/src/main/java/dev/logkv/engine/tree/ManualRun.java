@@ -20,6 +20,11 @@ final class ManualRun {
     private final CompactionContext context;
     private ManualCompaction backlog;
 
+    // The work that was done and left at the last report.
+    private long doneBytes;
+    private long tableBytes;
+    private long valueBytes;
+
     /** Starts on the current version, which contains all that was flushed before the request. */
     ManualRun(CompactionContext context, Request request) throws IOException {
         this.context = context;
@@ -61,6 +66,11 @@ final class ManualRun {
     }
 
     void reportProgress(Version version) {
-        request.report(backlog.remainingBytes(version));
+        long tables = backlog.remainingTableBytes(version);
+        long values = backlog.remainingValueBytes(version);
+        doneBytes += Math.max(0, tableBytes - tables) + Math.max(0, valueBytes - values);
+        tableBytes = tables;
+        valueBytes = values;
+        request.report(doneBytes, doneBytes + tables + values);
     }
 }

@@ -58,6 +58,7 @@ final class CompactionJob implements Runnable {
 
     @Override
     public void run() {
+        log("started");
         try {
             compactStores();
         } catch (CancellationException _) {
@@ -69,7 +70,13 @@ final class CompactionJob implements Runnable {
             fail(e);
         } finally {
             finish();
+            log(status().state().label());
         }
+    }
+
+    /** The log is the operator's record of an erasure. */
+    private void log(String event) {
+        LOG.log(System.Logger.Level.INFO, "manual compaction " + id + ": " + event);
     }
 
     /** Ends the job; the store stops after its current step. Returns whether it was active. */

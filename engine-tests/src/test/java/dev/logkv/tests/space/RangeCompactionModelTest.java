@@ -1,0 +1,94 @@
+package dev.logkv.tests.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.build.Effort;
+import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Compacts random ranges between random writes and snapshots, and compares with a map. */
+class RangeCompactionModelTest {
+
+    private static final int KEYS = 600;
+    private static final int OPERATIONS = 4_000;
+    private static final Options OPTIONS =
+            Options.builder().segmentBytes(16 << 10).tableBytes(4 << 10).build();
+
+    private record Held(Snapshot snapshot, Map<Integer, Integer> content) {}
+
+    @Test
+    void compactRange_betweenWritesAndSnapshots_changesNoRead() {
+        for (int seed = 1; seed <= Effort.of(3, 100); seed++) {
+            try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+                    LogKV db = SimulatedStore.open(fs, OPTIONS, seed, new VirtualClock()).db()) {
+                run(db, seed);
+            }
+        }
+    }
+
+    private static void run(LogKV db, int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        TreeMap<Integer, Integer> model = new TreeMap<>();
+        Deque<Held> held = new ArrayDeque<>();
+        for (int n = 0; n < OPERATIONS; n++) {
+            int key = random.nextInt(KEYS);
+            int end = key + 1 + random.nextInt(KEYS / 4);
+            int kind = random.nextInt(400);
+            if (kind < 240) {
+                int bytes = random.nextInt(8) == 0 ? 1_500 : 40;
+                db.put(key(key), ByteBuffer.allocate(bytes).putInt(n).array());
+                model.put(key, n);
+            } else if (kind < 390) {
+                db.delete(key(key));
+                model.remove(key);
+            } else if (kind < 393) {
+                db.deleteRange(Range.of(key(key), key(end)));
+                model.subMap(key, end).clear();
+            } else if (kind < 395) {
+                held.add(new Held(db.snapshot(), new TreeMap<>(model)));
+                if (held.size() > 2) {
+                    held.remove().snapshot().close();
+                }
+            } else {
+                db.compactRange(db, Range.of(key(key), key(end)));
+                String where = "seed " + seed + ", operation " + n;
+                assertThat(content(db.scan(Range.all()))).as(where).isEqualTo(model);
+                for (Held one : held) {
+                    assertThat(content(one.snapshot().scan(Range.all())))
+                            .as(where)
+                            .isEqualTo(one.content());
+                }
+            }
+        }
+        held.forEach(one -> one.snapshot().close());
+    }
+
+    private static Map<Integer, Integer> content(Cursor cursor) {
+        try (cursor) {
+            Map<Integer, Integer> content = new TreeMap<>();
+            while (cursor.next()) {
+                content.put(
+                        ByteBuffer.wrap(cursor.key()).getInt(),
+                        ByteBuffer.wrap(cursor.value()).getInt());
+            }
+            return content;
+        }
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    }
+}
