@@ -8,8 +8,10 @@ import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.function.IntToLongFunction;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; a race only reads a record twice.
  */
 public final class RecordVerifier implements LogVerifier {
+
+    /** The bytes that {@link #verifyAll} copies at a time. */
+    private static final int CHUNK_BYTES = 32 << 10;
 
     /** The least length of a long record, and the distance between the entries of the directory. */
     private static final int LONG_BYTES = 1 << 10;
@@ -50,7 +55,17 @@ public final class RecordVerifier implements LogVerifier {
         long end = segment.usedBytes();
         byte[] buffer = new byte[StoredChecksum.PIECE_BYTES];
         long record = SegmentHeader.BYTES;
+        byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, end)];
         while (record < end) {
+            int count = (int) Math.min(chunk.length, end - record);
+            MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, record, chunk, 0, count);
+            MappedReads.settle();
+            int intact = intactBytes(chunk, count, seed, record);
+            if (intact > 0) {
+                record += intact;
+                continue;
+            }
+            // The record is longer than a chunk, or corrupt.
             int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
             int length = bytes.get(Layouts.U32, record + RecordFormat.LENGTH);
             if (length < RecordFormat.HEADER_BYTES || length > end - record) {
@@ -72,6 +87,37 @@ public final class RecordVerifier implements LogVerifier {
             }
             record += length;
         }
+    }
+
+    /**
+     * Returns the length of the intact records at the start of a copy. An array is several times
+     * faster than a mapping until the JIT compiler has finished, which matters in a short fill.
+     */
+    private static int intactBytes(byte[] chunk, int count, long seed, long offset) {
+        CRC32C crc = new CRC32C();
+        int at = 0;
+        while (count - at >= RecordFormat.HEADER_BYTES) {
+            int length = intAt(chunk, at + RecordFormat.LENGTH);
+            if (length < RecordFormat.HEADER_BYTES || length > count - at) {
+                break;
+            }
+            crc.reset();
+            crc.update(chunk, at + RecordFormat.LENGTH, length - RecordFormat.LENGTH);
+            int sum = (int) crc.getValue();
+            int actual = RecordEncoder.checksum(sum, seed, offset + at);
+            if (actual != intAt(chunk, at + RecordFormat.CHECKSUM)) {
+                break;
+            }
+            at += length;
+        }
+        return at;
+    }
+
+    private static int intAt(byte[] bytes, int at) {
+        return (bytes[at] & 0xFF)
+                | (bytes[at + 1] & 0xFF) << 8
+                | (bytes[at + 2] & 0xFF) << 16
+                | bytes[at + 3] << 24;
     }
 
     @Override
