@@ -75,11 +75,12 @@ public final class GarbageSurvey {
             long nowMillis) {}
 
     /** What a result depends on, apart from its table and the clock. */
-    private record Basis(long log, int quarantinedRuns, List<Long> snapshots) {
+    private record Basis(long log, long newestInTables, int quarantinedRuns, List<Long> snapshots) {
 
         /** Returns whether nothing has happened since an earlier basis but unflushed writes. */
         boolean hasTablesOf(Basis before) {
             return log == before.log
+                    && newestInTables <= before.newestInTables
                     && quarantinedRuns == before.quarantinedRuns
                     && older().equals(before.older());
         }
@@ -120,6 +121,11 @@ public final class GarbageSurvey {
         Basis basis =
                 new Basis(
                         subject.version().log().number(),
+                        new Tree(subject.version())
+                                .tables().stream()
+                                        .mapToLong(table -> table.properties().sequenceMax())
+                                        .max()
+                                        .orElse(0),
                         Quarantine.runs(subject.version()).size(),
                         Arrays.stream(subject.snapshots()).boxed().toList());
         List<Stale> stale = findStale(subject, basis);
