@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,9 @@ import org.junit.jupiter.api.Test;
  * covers compaction debt and the size of flushed tables.
  */
 final class LevelTriggersTest {
+
+    private static final Garbage UNMEASURED =
+            new Garbage(Map.of(), List.of(), 0, Garbage.NEVER, false);
 
     /** The number of runs that make a level full. Its compaction may wait for twice as many. */
     private static final int RUNS_PER_LEVEL = 2;
@@ -278,7 +282,7 @@ final class LevelTriggersTest {
     private PickerInput input(ManualCompaction backlog, boolean idle) {
         Pressure pressure = new Pressure(1, idle ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
         return new PickerInput(
-                0, Garbage.UNKNOWN, pressure, LogState.NONE, backlog, Long.MAX_VALUE, 0);
+                0, UNMEASURED, pressure, TreeFixture.NO_LOG, backlog, Long.MAX_VALUE, 0);
     }
 
     private Plan pickAfter(long scans) {

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeFixture implements AutoCloseable {
 
+    /** A log that needs no maintenance. */
+    static final LogState NO_LOG = new LogState(0, 0, true, 0, false);
+
     static final int TABLE_BYTES = 4 << 10;
     static final int STEP_BYTES = 2 * TABLE_BYTES;
 
@@ -137,8 +140,7 @@ final class TreeFixture implements AutoCloseable {
                         Progress.free());
         Pressure pressure =
                 new Pressure(shape.tableBytes(), isQuiet ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
-        return new PickerInput(
-                nowMillis, garbage, pressure, LogState.NONE, backlog, freeBytes, scans);
+        return new PickerInput(nowMillis, garbage, pressure, NO_LOG, backlog, freeBytes, scans);
     }
 
     /** Runs a manual compaction until nothing is left to do, and returns its plans. */

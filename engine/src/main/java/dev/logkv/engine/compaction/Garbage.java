@@ -25,9 +25,6 @@ public record Garbage(
 
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The garbage of a store that has not been measured. */
-    public static final Garbage UNKNOWN = new Garbage(Map.of(), List.of(), 0, NEVER, false);
-
     TableGarbage of(TableMeta table) {
         return tables.getOrDefault(table.number(), TableGarbage.NONE);
     }

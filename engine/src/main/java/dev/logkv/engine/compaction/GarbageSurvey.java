@@ -118,21 +118,19 @@ public final class GarbageSurvey {
      * @param isUrgent whether even recent results must account for the latest writes
      */
     public Garbage measure(Subject subject, long millis, boolean isUrgent, Progress progress) {
+        List<TableMeta> all = new Tree(subject.version()).tables();
         Basis basis =
                 new Basis(
                         subject.version().log().number(),
-                        new Tree(subject.version())
-                                .tables().stream()
-                                        .mapToLong(table -> table.properties().sequenceMax())
-                                        .max()
-                                        .orElse(0),
+                        all.stream()
+                                .mapToLong(table -> table.properties().sequenceMax())
+                                .max()
+                                .orElse(0),
                         Quarantine.runs(subject.version()).size(),
                         Arrays.stream(subject.snapshots()).boxed().toList());
         List<Stale> stale = findStale(subject, basis);
         Liveness liveness = new Liveness(subject, hashSeed);
-        long storeBytes =
-                new Tree(subject.version())
-                        .tables().stream().mapToLong(GarbageSurvey::weightOf).sum();
+        long storeBytes = all.stream().mapToLong(GarbageSurvey::weightOf).sum();
         long resultMillis = Math.max(RESULT_MILLIS, RESULT_MILLIS_PER_TABLE * tables.size());
         int checks = 0;
         int updated = 0;

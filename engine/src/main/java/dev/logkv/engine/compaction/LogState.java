@@ -14,9 +14,6 @@ import dev.logkv.engine.log.SegmentSizes;
 public record LogState(
         long capacityBytes, long usedBytes, boolean isEmpty, long sealedBytes, boolean mayRoll) {
 
-    /** A log that needs no maintenance. */
-    public static final LogState NONE = new LogState(0, 0, true, 0, false);
-
     /**
      * Idle time before a long, empty segment is replaced by a short one. Long enough that a bursty
      * writer does not start again with short segments.

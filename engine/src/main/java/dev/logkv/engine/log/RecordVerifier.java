@@ -53,7 +53,6 @@ public final class RecordVerifier implements LogVerifier {
         MemorySegment bytes = segment.bytes();
         long seed = segment.header().seed();
         long end = segment.usedBytes();
-        byte[] buffer = new byte[StoredChecksum.PIECE_BYTES];
         long record = SegmentHeader.BYTES;
         byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, end)];
         while (record < end) {
@@ -80,7 +79,7 @@ public final class RecordVerifier implements LogVerifier {
                             bytes,
                             record + RecordFormat.LENGTH,
                             length - RecordFormat.LENGTH,
-                            buffer);
+                            chunk);
             int actual = RecordEncoder.checksum(crc, seed, record);
             if (actual != stored) {
                 throw StoredChecksum.mismatch(segment.name(), record, "record", stored, actual);
@@ -90,8 +89,8 @@ public final class RecordVerifier implements LogVerifier {
     }
 
     /**
-     * Returns the length of the intact records at the start of a copy. An array is several times
-     * faster than a mapping until the JIT compiler has finished, which matters in a short fill.
+     * Returns the length of the intact records at the start of a copy. An array is cheaper to read
+     * than a mapping until the JIT compiler has finished, which matters in a short fill.
      */
     private static int intactBytes(byte[] chunk, int count, long seed, long offset) {
         CRC32C crc = new CRC32C();
