@@ -37,12 +37,12 @@
     <modules>
         <module>bom</module>
         <module>engine</module>
-        <module>testkit</module>
-        <module>engine-tests</module>
+        <module>tests/testkit</module>
+        <module>tests/engine</module>
         <module>lz4</module>
         <module>server</module>
         <module>cluster</module>
-        <module>cluster-tests</module>
+        <module>tests/cluster</module>
         <module>lua</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>
@@ -118,7 +118,7 @@
         <!-- Test JVMs per module. Each one pays for class loading and JIT compilation again. -->
         <forkCount>1</forkCount>
         <!-- Compiled into the tests of every module, because the engine cannot depend on the test kit. -->
-        <test.shared>${maven.multiModuleProjectDirectory}/testkit/src/shared</test.shared>
+        <test.shared>${maven.multiModuleProjectDirectory}/tests/testkit/src/shared</test.shared>
     </properties>
 
     <dependencyManagement>
@@ -749,7 +749,7 @@
         <profile>
             <id>applications</id>
             <modules>
-                <module>application-tests</module>
+                <module>tests/applications</module>
             </modules>
             <properties>
                 <test>dev.logkv.tests.applications.*Test</test>

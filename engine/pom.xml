@@ -21,6 +21,6 @@
     </properties>
 
     <!-- Add only test or provided dependencies: the engine has no runtime dependencies. Tests that
-         need the simulated file system are in engine-tests, because testkit depends on the engine
+         need the simulated file system are in tests/engine, because testkit depends on the engine
          and Maven does not allow cycles. -->
 </project>

@@ -33,7 +33,7 @@ final class ForbiddenWords {
 
     /** The test kit counts as test code. */
     private static boolean isTest(String path) {
-        return path.contains("src/test/") || path.startsWith("testkit/");
+        return path.contains("src/test/") || path.startsWith("tests/testkit/");
     }
 
     private static void report(

@@ -14,7 +14,9 @@ class ForbiddenWordsTest {
         List<JavaSource> sources = JavaSource.ofAllModules(JavaSource.projectRoot());
 
         assertThat(sources).extracting(JavaSource::path).anyMatch(p -> p.startsWith("engine/"));
-        assertThat(sources).extracting(JavaSource::path).anyMatch(p -> p.startsWith("testkit/"));
+        assertThat(sources)
+                .extracting(JavaSource::path)
+                .anyMatch(p -> p.startsWith("tests/testkit/"));
         assertThat(sources.stream().flatMap(s -> ForbiddenWords.violations(s).stream())).isEmpty();
     }
 
@@ -33,7 +35,7 @@ class ForbiddenWordsTest {
         String code = "class A { void a() throws Exception { Thread.sleep(1); } }";
 
         assertThat(violations("engine/src/test/java/A.java", code)).hasSize(1);
-        assertThat(violations("testkit/src/main/java/A.java", code)).hasSize(1);
+        assertThat(violations("tests/testkit/src/main/java/A.java", code)).hasSize(1);
         assertThat(violations("engine/src/main/java/A.java", code)).isEmpty();
         assertThat(
                         violations(

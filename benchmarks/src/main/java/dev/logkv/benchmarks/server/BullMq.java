@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
  */
 final class BullMq extends ServerPart {
 
-    private static final Path PROJECT = Path.of("application-tests/src/test/resources/bullmq");
+    private static final Path PROJECT = Path.of("tests/applications/src/test/resources/bullmq");
     private static final List<String> FILES =
             List.of("package.json", "package-lock.json", "jobs.js", "load.js");
     private static final String TENTH = "tenth ";

@@ -163,7 +163,7 @@ class GuideTest {
         String source =
                 Files.readString(
                         ROOT.resolve(
-                                "engine-tests/src/test/java/dev/logkv/tests/api/GuideTest.java"));
+                                "tests/engine/src/test/java/dev/logkv/tests/api/GuideTest.java"));
         List<String> methods =
                 Pattern.compile("```java\\R((?:boolean|byte\\[\\]) .*?)```", Pattern.DOTALL)
                         .matcher(guide)

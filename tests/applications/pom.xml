@@ -8,6 +8,7 @@
         <groupId>dev.logkv</groupId>
         <artifactId>logkv-parent</artifactId>
         <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
 
     <artifactId>logkv-application-tests</artifactId>
@@ -25,7 +26,7 @@
         <spring.version>7.1.0</spring.version>
         <servlet.version>6.1.0</servlet.version>
         <!-- The harness that runs servers as child JVMs. -->
-        <test.harness>${maven.multiModuleProjectDirectory}/cluster-tests/src/test/java/dev/logkv/tests/cluster/harness</test.harness>
+        <test.harness>${maven.multiModuleProjectDirectory}/tests/cluster/src/test/java/dev/logkv/tests/cluster/harness</test.harness>
     </properties>
 
     <dependencyManagement>

@@ -29,8 +29,10 @@ import java.util.zip.ZipFile;
  */
 public final class GoldenStore {
 
-    /** Tests run in the directory of their module. */
-    private static final Path ARCHIVES = Path.of("..", "engine-tests/src/test/resources/golden");
+    private static final Path ARCHIVES =
+            Path.of(
+                    System.getProperty("logkv.root", "."),
+                    "tests/engine/src/test/resources/golden");
 
     /** Long enough for every entry with a time to live to expire. */
     private static final Duration AN_AGE = Duration.ofDays(101 * 365);
