@@ -51,8 +51,6 @@ public final class LogKVServer implements AutoCloseable {
     private static final Set<LogKV> SERVED =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
-    private static final Set<String> STATEFUL = Set.of("SELECT", "MULTI", "WATCH");
-
     private static final System.Logger LOG = System.getLogger(LogKVServer.class.getName());
 
     private final @Nullable LogKV store;
@@ -272,7 +270,7 @@ public final class LogKVServer implements AutoCloseable {
      */
     public Reply execute(byte[]... command) {
         String name = command.length == 0 ? "" : Text.excerpt(command[0]).toUpperCase(Locale.ROOT);
-        if (STATEFUL.contains(name)) {
+        if (Commands.needsSession(name)) {
             throw new IllegalArgumentException(
                     name + " would not affect the next call of execute; use a session()");
         }

@@ -217,7 +217,10 @@ public final class ServerOptions {
         boolean isExposed =
                 !address().getAddress().isLoopbackAddress() && (tls == null || !tls.isMutual());
         return new UserSource(
-                aclFile, password, isExposed ? address().getAddress().getHostAddress() : null);
+                aclFile,
+                Commands.NAMES,
+                password,
+                isExposed ? address().getAddress().getHostAddress() : null);
     }
 
     /** Returns the login of a node that joins, and so is a client of a member. */
@@ -361,7 +364,7 @@ public final class ServerOptions {
          * @throws UncheckedIOException if it cannot be read
          */
         public Builder aclFile(Path file) {
-            var _ = AclFile.read(file);
+            var _ = AclFile.read(file, Commands.NAMES);
             aclFile = file;
             return this;
         }

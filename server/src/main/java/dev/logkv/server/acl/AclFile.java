@@ -37,17 +37,17 @@ public final class AclFile {
      * @throws IllegalArgumentException with the file and the line, if it is malformed
      * @throws UncheckedIOException if it cannot be read
      */
-    public static List<User> read(Path file) {
-        return read(file, _ -> {});
+    public static List<User> read(Path file, CommandNames names) {
+        return read(file, names, _ -> {});
     }
 
     /** Reads a file, and reports the exceptions of a check like the errors of its syntax. */
-    static List<User> read(Path file, Consumer<User> check) {
+    static List<User> read(Path file, CommandNames names, Consumer<User> check) {
         var users = new LinkedHashMap<String, User>();
         List<String> lines = text(file).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
-                User user = parse(lines.get(i).replaceFirst("^\ufeff", "").strip());
+                User user = parse(lines.get(i).replaceFirst("^\ufeff", "").strip(), names);
                 if (user != null) {
                     check.accept(user);
                     if (users.put(user.name(), user) != null) {
@@ -64,7 +64,7 @@ public final class AclFile {
     }
 
     /** Returns null for a blank line or a comment. */
-    private static @Nullable User parse(String line) {
+    private static @Nullable User parse(String line, CommandNames names) {
         if (line.matches("#\\p{XDigit}{64}(\\s.*)?")) {
             throw new IllegalArgumentException("a hash must be on the line of its user");
         }
@@ -90,7 +90,7 @@ public final class AclFile {
         if (words.get(1).matches("[>#].*")) {
             throw new IllegalArgumentException("the user's name must precede the password");
         }
-        return UserRules.parse(words.get(1), words.subList(2, words.size()));
+        return UserRules.parse(words.get(1), words.subList(2, words.size()), names);
     }
 
     private static String text(Path file) {

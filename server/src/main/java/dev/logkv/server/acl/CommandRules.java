@@ -36,7 +36,7 @@ final class CommandRules {
      *
      * @throws IllegalArgumentException if it names nothing
      */
-    void add(String rule) {
+    void add(String rule, CommandNames names) {
         boolean allows = rule.startsWith("+");
         String name = rule.substring(1).toLowerCase(Locale.ROOT);
         Category category = name.startsWith("@") ? Category.named(name.substring(1)) : null;
@@ -44,10 +44,10 @@ final class CommandRules {
             rules.clear();
             allowsOthers = allows;
         } else if (category != null
-                || CommandNames.contains(name)
-                || (allows && CommandNames.isWithArgument(name))) {
+                || names.contains(name)
+                || (allows && names.isWithArgument(name))) {
             rules.add(new Rule(allows, name, category));
-        } else if (CommandNames.isWithArgument(name)) {
+        } else if (names.isWithArgument(name)) {
             throw new IllegalArgumentException(
                     "'" + rule + "' denies a first argument, which can only be allowed");
         } else {

@@ -1,6 +1,8 @@
 package dev.logkv.server.acl;
 
+import dev.logkv.server.command.Access;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Permission;
 import dev.logkv.server.resp.Text;
 import java.util.LinkedHashMap;
@@ -48,10 +50,10 @@ public final class Selector {
      *
      * @throws IllegalArgumentException if it names no command or category
      */
-    boolean apply(String rule) {
+    boolean apply(String rule, CommandNames names) {
         switch (rule.toLowerCase(Locale.ROOT)) {
-            case "allcommands" -> commands.add("+@all");
-            case "nocommands" -> commands.add("-@all");
+            case "allcommands" -> commands.add("+@all", names);
+            case "nocommands" -> commands.add("-@all", names);
             case "allkeys", "~*" -> keys.addAll();
             case "resetkeys" -> keys.clear();
             case "allbuckets", "bucket~*" -> buckets.addAll();
@@ -59,7 +61,7 @@ public final class Selector {
             case "allchannels", "&*" -> channels.addAll();
             case "resetchannels" -> channels.clear();
             case String word when word.startsWith("+") || word.startsWith("-") ->
-                    commands.add(rule);
+                    commands.add(rule, names);
             case String word when word.startsWith("&") ->
                     channels.add(rule.substring(1), Permission.READ_WRITE);
             default -> {
@@ -81,10 +83,13 @@ public final class Selector {
         if (!commands.allows(command, request)) {
             return new Denial(Denial.Reason.COMMAND, command.name(), 0);
         }
-        return switch (command.group()) {
-            case PUBSUB -> checkChannels(command, request);
-            case BUCKET -> checkKeys(command, request, buckets, Denial.Reason.BUCKET);
-            default -> checkKeys(command, request, keys, Denial.Reason.KEY);
+        Access access = command.access();
+        return switch (access.resource()) {
+            case NONE -> null;
+            case KEYS -> checkKeys(access, request, keys, Denial.Reason.KEY);
+            case BUCKETS -> checkKeys(access, request, buckets, Denial.Reason.BUCKET);
+            case CHANNELS -> checkChannels(access.positions(), request, false);
+            case CHANNEL_PATTERNS -> checkChannels(access.positions(), request, true);
         };
     }
 
@@ -127,28 +132,23 @@ public final class Selector {
     }
 
     private static @Nullable Denial checkKeys(
-            Command command, byte[][] request, Patterns patterns, Denial.Reason reason) {
+            Access access, byte[][] request, Patterns patterns, Denial.Reason reason) {
         if (patterns.grantsAll()) {
             return null;
         }
-        List<byte[]> names = command.keys().keysOf(request);
+        List<byte[]> names = access.positions().keysOf(request);
         for (int i = 0; i < names.size(); i++) {
-            if (!patterns.grants(names.get(i), command.permission(request, i))) {
+            if (!patterns.grants(names.get(i), access.permissions().of(request, i))) {
                 return new Denial(reason, Text.excerpt(names.get(i)), i);
             }
         }
         return null;
     }
 
-    private @Nullable Denial checkChannels(Command command, byte[][] request) {
-        int end =
-                switch (command.name()) {
-                    case "publish", "spublish" -> 2;
-                    case "subscribe", "psubscribe", "ssubscribe" -> request.length;
-                    default -> 0;
-                };
-        for (int i = 1; i < end; i++) {
-            if (!grantsChannel(request[i], command.name().equals("psubscribe"))) {
+    private @Nullable Denial checkChannels(
+            KeyPositions range, byte[][] request, boolean arePatterns) {
+        for (int i = range.first(); i <= range.lastOf(request); i += range.step()) {
+            if (!grantsChannel(request[i], arePatterns)) {
                 return new Denial(Denial.Reason.CHANNEL, Text.excerpt(request[i]), i);
             }
         }

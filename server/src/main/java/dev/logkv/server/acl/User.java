@@ -39,7 +39,9 @@ public final class User {
     /** Returns a default user with all permissions. */
     static User unrestricted(String passwordRule) {
         return UserRules.parse(
-                DEFAULT_NAME, List.of("on", passwordRule, "~*", "bucket~*", "&*", "+@all"));
+                DEFAULT_NAME,
+                List.of("on", passwordRule, "~*", "bucket~*", "&*", "+@all"),
+                CommandNames.NONE);
     }
 
     public String name() {

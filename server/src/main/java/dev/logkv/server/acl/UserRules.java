@@ -15,6 +15,7 @@ final class UserRules {
     private static final String HOW_TO_HASH =
             "write # and its SHA-256 hash instead, which this prints: printf %s 'PASSWORD' | sha256sum";
 
+    private final CommandNames names;
     private final Set<String> hashes = new LinkedHashSet<>();
     private final List<Selector> selectors = new ArrayList<>(List.of(new Selector()));
     private boolean enabled;
@@ -26,15 +27,17 @@ final class UserRules {
     /** The number of the current rule, from 1 on. */
     private int position;
 
-    private UserRules() {}
+    private UserRules(CommandNames names) {
+        this.names = names;
+    }
 
     /**
      * Returns the user that some rules define.
      *
      * @throws IllegalArgumentException for the first rule that cannot be honored
      */
-    static User parse(String name, List<String> rules) {
-        var user = new UserRules();
+    static User parse(String name, List<String> rules, CommandNames names) {
+        var user = new UserRules(names);
         rules.forEach(user::apply);
         if (user.open != null) {
             throw new IllegalArgumentException("a selector lacks its closing parenthesis");
@@ -49,7 +52,7 @@ final class UserRules {
         } else if (rule.startsWith("(")) {
             selectors.add(new Selector());
             applyInSelector(selectors.getLast(), rule.substring(1));
-        } else if (!applyToUser(rule) && !selectors.getFirst().apply(rule)) {
+        } else if (!applyToUser(rule) && !selectors.getFirst().apply(rule, names)) {
             throw invalid(
                     "is not a known rule, such as on, #HASH, +COMMAND, +@CATEGORY, ~KEYS, bucket~BUCKETS or &CHANNELS");
         }
@@ -58,7 +61,7 @@ final class UserRules {
     private void applyInSelector(Selector selector, String word) {
         open = word.endsWith(")") ? null : selector;
         String rule = open == null ? word.substring(0, word.length() - 1) : word;
-        if (!rule.isEmpty() && !selector.apply(rule)) {
+        if (!rule.isEmpty() && !selector.apply(rule, names)) {
             throw invalid("is in a selector, but not about commands, keys, buckets or channels");
         }
     }

@@ -15,22 +15,28 @@ import org.jspecify.annotations.Nullable;
 public final class UserSource {
 
     /** Neither a file nor a password. */
-    public static final UserSource OPEN = new UserSource(null, null, null);
+    public static final UserSource OPEN = new UserSource(null, CommandNames.NONE, null, null);
 
     private final @Nullable Path file;
+    private final CommandNames names;
     private final @Nullable User passwordUser;
     private final @Nullable String exposedAddress;
 
     /**
      * Creates a source.
      *
+     * @param names what the file's rules may name
      * @param password the default user's
      * @param exposedAddress where other machines can connect without a certificate, if anywhere.
      *     Every user then needs a password
      */
     public UserSource(
-            @Nullable Path file, @Nullable String password, @Nullable String exposedAddress) {
+            @Nullable Path file,
+            CommandNames names,
+            @Nullable String password,
+            @Nullable String exposedAddress) {
         this.file = file;
+        this.names = names;
         this.exposedAddress = exposedAddress;
         passwordUser =
                 password == null
@@ -57,7 +63,7 @@ public final class UserSource {
             return new Users(
                     List.of(), Objects.requireNonNullElse(passwordUser, User.UNRESTRICTED));
         }
-        List<User> users = AclFile.read(file, this::check);
+        List<User> users = AclFile.read(file, names, this::check);
         if (users.isEmpty() && passwordUser == null) {
             throw new IllegalArgumentException("the ACL file " + file + " defines no user");
         }
@@ -65,7 +71,7 @@ public final class UserSource {
                 users,
                 passwordUser != null
                         ? passwordUser
-                        : UserRules.parse(User.DEFAULT_NAME, List.of("off")));
+                        : UserRules.parse(User.DEFAULT_NAME, List.of("off"), names));
     }
 
     private void check(User user) {

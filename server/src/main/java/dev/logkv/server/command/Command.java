@@ -4,14 +4,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/** A row of the {@link CommandTable}. It is immutable once the table is complete. */
+/** A finished {@link Row} of the {@link CommandTable}. It is immutable once the table is full. */
 public final class Command {
     private final int index;
     private final String name;
@@ -19,51 +18,27 @@ public final class Command {
     private final String syntax;
     private final Group group;
     private final Scope scope;
+    private final Set<Flag> flags;
+    private final Set<Category> categories;
+    private final Access access;
+    private final Route route;
+    private final Predicate<byte[][]> blockOption;
     private final Consumer<Call> handler;
-    private final EnumSet<Flag> flags = EnumSet.noneOf(Flag.class);
     private final Map<String, Command> subcommands = new LinkedHashMap<>();
-    private KeyPositions keys = KeyPositions.NONE;
-    private Set<Category> subjects;
-    private Permission.@Nullable ByKey permissions;
 
-    Command(
-            int index,
-            String name,
-            int arity,
-            String syntax,
-            Group group,
-            Scope scope,
-            Consumer<Call> handler) {
+    Command(int index, Row row, Consumer<Call> handler) {
         this.index = index;
-        this.name = name;
-        this.arity = arity;
-        this.syntax = syntax;
-        this.group = group;
-        this.scope = scope;
         this.handler = handler;
-        subjects = Category.of(group);
-    }
-
-    /** Declares flags. */
-    public Command with(Flag... more) {
-        flags.addAll(List.of(more));
-        return this;
-    }
-
-    /** Declares which arguments are keys. */
-    public Command with(KeyPositions positions) {
-        keys = positions;
-        return this;
-    }
-
-    /** Declares the categories that take the place of its group's. */
-    public void about(Category... categories) {
-        subjects = Set.of(categories);
-    }
-
-    /** Declares the permissions that it needs on its keys. */
-    public void needs(Permission.ByKey byKey) {
-        permissions = byKey;
+        name = row.name;
+        arity = row.arity;
+        syntax = row.syntax;
+        group = row.group;
+        scope = row.scope;
+        flags = EnumSet.copyOf(row.flags);
+        categories = Collections.unmodifiableSet(categories(row.subjects, flags));
+        access = row.access;
+        route = row.route;
+        blockOption = row.blockOption;
     }
 
     /** Returns the position in {@link CommandTable#all}. */
@@ -91,6 +66,11 @@ public final class Command {
         return (name.toUpperCase(Locale.ROOT).replace('|', ' ') + " " + syntax).strip();
     }
 
+    public boolean isSubcommand() {
+        return name.indexOf('|') >= 0;
+    }
+
+    /** Returns the heading under which it is documented. No behavior depends on it. */
     public Group group() {
         return group;
     }
@@ -105,52 +85,46 @@ public final class Command {
 
     /** Returns whether it may change data, itself or through the commands that its script calls. */
     public boolean mayWrite() {
-        return has(Flag.WRITE) || (runsScript() && !has(Flag.READONLY));
+        return has(Flag.WRITE) || (has(Flag.RUNS_SCRIPT) && !has(Flag.READONLY));
     }
 
-    public boolean runsScript() {
-        return group == Group.SCRIPTING && scope == Scope.KEY;
+    public boolean isAllowedInScripts() {
+        return scope == Scope.KEY
+                ? !has(Flag.RUNS_SCRIPT) && !has(Flag.NOT_IN_SCRIPTS)
+                : has(Flag.IN_SCRIPTS);
+    }
+
+    /** Returns whether a request has the option that makes it wait, as {@code XREAD BLOCK} does. */
+    public boolean asksToBlock(byte[][] request) {
+        return blockOption.test(request);
     }
 
     /** Returns the categories by which ACL rules name it. */
     public Set<Category> categories() {
-        var categories = EnumSet.of(has(Flag.FAST) ? Category.FAST : Category.SLOW);
-        categories.addAll(subjects);
-        // A script's own calls are checked, so it counts neither as a read nor as a write.
-        if (group != Group.SCRIPTING && (has(Flag.READONLY) || has(Flag.WRITE))) {
-            categories.add(has(Flag.WRITE) ? Category.WRITE : Category.READ);
-        }
-        if (has(Flag.BLOCKING)) {
-            categories.add(Category.BLOCKING);
-        }
-        if (has(Flag.ADMIN)) {
-            categories.add(Category.ADMIN);
-        }
-        if (has(Flag.DANGEROUS)) {
-            categories.add(Category.DANGEROUS);
-        }
         return categories;
     }
 
-    /** Returns the permission that a request needs on one of its {@linkplain #keys keys}. */
-    public Permission permission(byte[][] request, int index) {
-        if (permissions != null) {
-            return permissions.of(request, index);
-        }
-        return has(Flag.READONLY) ? Permission.READ : Permission.READ_WRITE;
+    public Access access() {
+        return access;
     }
 
-    public boolean changesSubscriptions() {
-        return group == Group.PUBSUB && scope == Scope.CONNECTION;
+    public Route route() {
+        return route;
     }
 
+    /** Returns whether it works on buckets instead of Redis keys. */
+    public boolean usesBuckets() {
+        return access.resource() == Access.Resource.BUCKETS;
+    }
+
+    /** Returns the positions of the keys or the bucket, by which a cluster routes it. */
     public KeyPositions keys() {
-        return keys;
+        return usesBuckets() ? access.positions() : redisKeys();
     }
 
-    /** Returns the positions of the Redis keys. A {@code KV.*} command has a bucket instead. */
+    /** Returns the positions of the Redis keys. */
     public KeyPositions redisKeys() {
-        return group == Group.BUCKET ? KeyPositions.NONE : keys;
+        return access.resource() == Access.Resource.KEYS ? access.positions() : KeyPositions.NONE;
     }
 
     public Collection<Command> subcommands() {
@@ -163,5 +137,27 @@ public final class Command {
 
     Map<String, Command> subcommandsByName() {
         return subcommands;
+    }
+
+    private static Set<Category> categories(Set<Category> subjects, Set<Flag> flags) {
+        var categories = EnumSet.of(flags.contains(Flag.FAST) ? Category.FAST : Category.SLOW);
+        categories.addAll(subjects);
+        if (flags.contains(Flag.WRITE)) {
+            categories.add(Category.WRITE);
+        }
+        // A script's own calls are checked, so it does not count as a read.
+        if (flags.contains(Flag.READONLY) && !flags.contains(Flag.RUNS_SCRIPT)) {
+            categories.add(Category.READ);
+        }
+        if (flags.contains(Flag.BLOCKING)) {
+            categories.add(Category.BLOCKING);
+        }
+        if (flags.contains(Flag.ADMIN)) {
+            categories.add(Category.ADMIN);
+        }
+        if (flags.contains(Flag.DANGEROUS)) {
+            categories.add(Category.DANGEROUS);
+        }
+        return categories;
     }
 }

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares every command. Dispatch, introspection and the manual derive from it. It is filled at
@@ -20,14 +22,19 @@ public final class CommandTable {
     private final List<Command> all = new ArrayList<>();
     private final Map<String, Command> topLevel = new HashMap<>();
 
-    /** Returns the means to declare the commands of a group. */
-    public Declarations group(Group group) {
-        return new Declarations(group);
+    /** Returns the means to declare commands of a group, all of which get some flags. */
+    public Rows group(Group group, Flag... sharedFlags) {
+        return new Rows(this, group, Category.of(group), List.of(sharedFlags));
     }
 
     /** Returns all commands and subcommands, in the order of their declaration. */
     public List<Command> all() {
         return Collections.unmodifiableList(all);
+    }
+
+    /** Returns the command with a name in lower case, or null. It finds no subcommands. */
+    public @Nullable Command named(String name) {
+        return topLevel.get(name);
     }
 
     /** Returns the command or subcommand of a request, or fails if there is none. */
@@ -60,6 +67,20 @@ public final class CommandTable {
         }
     }
 
+    void add(Row row, Consumer<Call> handler) {
+        int separator = row.name.indexOf('|');
+        Map<String, Command> siblings =
+                separator < 0
+                        ? topLevel
+                        : Objects.requireNonNull(named(row.name.substring(0, separator)))
+                                .subcommandsByName();
+        var command = new Command(all.size(), row, handler);
+        if (siblings.putIfAbsent(row.name.substring(separator + 1), command) != null) {
+            throw new IllegalStateException(row.name + " is declared twice");
+        }
+        all.add(command);
+    }
+
     private static String lowerCase(byte[] name) {
         return Text.excerpt(name).toLowerCase(Locale.ROOT);
     }
@@ -77,103 +98,5 @@ public final class CommandTable {
                         + Text.excerpt(request[0])
                         + "', with args beginning with: "
                         + arguments);
-    }
-
-    /**
-     * Adds the commands of one group. Commands on data have their key as the first argument unless
-     * they declare otherwise. The first subcommand also declares its parent, with a {@code HELP}.
-     */
-    public final class Declarations {
-        private final Group group;
-
-        private Declarations(Group group) {
-            this.group = group;
-        }
-
-        /** Declares a command that only reads data. */
-        public Command read(String name, int arity, String syntax, Consumer<Call> handler) {
-            return add(name, arity, syntax, Scope.KEY, handler)
-                    .with(KeyPositions.FIRST)
-                    .with(Flag.READONLY);
-        }
-
-        /** Declares a command that changes data but adds none, so that it works on a full disk. */
-        public Command write(String name, int arity, String syntax, Consumer<Call> handler) {
-            return add(name, arity, syntax, Scope.KEY, handler)
-                    .with(KeyPositions.FIRST)
-                    .with(Flag.WRITE);
-        }
-
-        /** Declares a command that may add data. */
-        public Command grow(String name, int arity, String syntax, Consumer<Call> handler) {
-            return write(name, arity, syntax, handler).with(Flag.GROWS);
-        }
-
-        /** Declares a command that reads and changes data only through other commands. */
-        public Command script(String name, int arity, String syntax, Consumer<Call> handler) {
-            return add(name, arity, syntax, Scope.KEY, handler);
-        }
-
-        public Command connection(String name, int arity, String syntax, Consumer<Call> handler) {
-            return add(name, arity, syntax, Scope.CONNECTION, handler);
-        }
-
-        public Command node(String name, int arity, String syntax, Consumer<Call> handler) {
-            return add(name, arity, syntax, Scope.NODE, handler);
-        }
-
-        private Command add(
-                String name, int arity, String syntax, Scope scope, Consumer<Call> handler) {
-            int separator = name.indexOf('|');
-            Map<String, Command> siblings =
-                    separator < 0
-                            ? topLevel
-                            : parent(name.substring(0, separator), scope).subcommandsByName();
-            var command = new Command(all.size(), name, arity, syntax, group, scope, handler);
-            if (siblings.putIfAbsent(name.substring(separator + 1), command) != null) {
-                throw new IllegalStateException(name + " is declared twice");
-            }
-            all.add(command);
-            return command;
-        }
-
-        private Command parent(String name, Scope scope) {
-            Command existing = topLevel.get(name);
-            Command parent =
-                    existing != null
-                            ? existing
-                            : add(
-                                    name,
-                                    -2,
-                                    "",
-                                    scope,
-                                    _ -> {
-                                        throw new IllegalStateException(
-                                                "the arity requires a subcommand");
-                                    });
-            if (parent.subcommandsByName().isEmpty()) {
-                var help =
-                        new Command(
-                                all.size(),
-                                name + "|help",
-                                2,
-                                "",
-                                group,
-                                Scope.NODE,
-                                call -> help(parent, call));
-                parent.subcommandsByName().put("help", help);
-                all.add(help);
-            }
-            return parent;
-        }
-
-        private static void help(Command parent, Call call) {
-            call.reply().array(1L + parent.subcommands().size());
-            call.reply()
-                    .status(
-                            parent.name().toUpperCase(Locale.ROOT)
-                                    + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
-            parent.subcommands().forEach(subcommand -> call.reply().status(subcommand.usage()));
-        }
     }
 }

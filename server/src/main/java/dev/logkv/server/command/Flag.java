@@ -1,33 +1,60 @@
 package dev.logkv.server.command;
 
-/** A property of a command. */
+/** A property of a command. Code that treats some commands specially tests one, never a name. */
 public enum Flag {
     /** It only reads data. */
     READONLY,
     /** It may change data. */
     WRITE,
-    /** It works on all keys or buckets of a store, and thus on several shards of a cluster. */
-    ALL_KEYS,
     /** It may add data, and is therefore refused on a full disk. */
     GROWS,
-    /** It sends a message to subscribers, and therefore waits during a pause of writes. */
-    PUBLISHES,
     /** It may wait for a key. */
     BLOCKING,
-    /** It is allowed before authentication. */
-    NO_AUTH,
-    /** It runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */
-    NOT_QUEUED,
-    /** It is allowed on a RESP2 connection that has subscriptions. */
-    WHILE_SUBSCRIBED,
-    /** It needs a socket, because it changes how or when replies are sent. */
-    NETWORK_ONLY,
     /** It takes constant or logarithmic time. */
     FAST,
+
     /** It is for operators. */
     ADMIN,
     /** It can stall the server, delete much data, or tell about other clients. */
     DANGEROUS,
+    /** It is allowed before authentication. */
+    NO_AUTH,
     /** Its arguments may contain a password, and must not be recorded. */
-    SECRET
+    SECRET,
+
+    /** It needs a socket, because it changes how or when replies are sent. */
+    NETWORK_ONLY,
+    /** It only affects its connection's later commands, and is useless without a session. */
+    NEEDS_SESSION,
+    /** It may come between {@code CLIENT CACHING} and the command that this is meant for. */
+    KEEPS_CACHING,
+
+    /** It runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */
+    NOT_QUEUED,
+    /**
+     * It runs its client's queued commands, whose keys and effects count as its own. Rejecting it
+     * ends the transaction.
+     */
+    RUNS_TRANSACTION,
+    /** It watches keys. If it is rejected, a transaction that was sent with it must not run. */
+    WATCHES,
+
+    /** It sends a message to subscribers, and therefore waits during a pause of writes. */
+    PUBLISHES,
+    /** It subscribes or unsubscribes, and replies with confirmations that cannot be muted. */
+    CHANGES_SUBSCRIPTIONS,
+    /** It is allowed on a RESP2 connection that has subscriptions. */
+    WHILE_SUBSCRIBED,
+
+    /** It is refused unless scripts are enabled. */
+    NEEDS_SCRIPTS,
+    /** It runs a script, whose calls are checked one by one. */
+    RUNS_SCRIPT,
+    /** Scripts may call it, although it does not work on stored data. */
+    IN_SCRIPTS,
+    /**
+     * Scripts may not call it, although it works on stored data. These are the blocking commands
+     * that Redis refuses; the others run, but do not wait.
+     */
+    NOT_IN_SCRIPTS
 }

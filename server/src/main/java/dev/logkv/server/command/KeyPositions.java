@@ -28,13 +28,20 @@ public record KeyPositions(
     public static final KeyPositions NONE = range(0, 0, 0);
     public static final KeyPositions FIRST = range(1, 1, 1);
     public static final KeyPositions FIRST_TWO = range(1, 2, 1);
+    public static final KeyPositions SECOND = range(2, 2, 1);
     public static final KeyPositions ALL = range(1, -1, 1);
+    public static final KeyPositions ALL_BUT_LAST = range(1, -2, 1);
 
     /** The error for a request whose keys cannot be found. */
     public static final String INVALID = "ERR Invalid arguments specified for command";
 
     public static KeyPositions range(int first, int last, int step) {
         return new KeyPositions(first, last, step, 0, null);
+    }
+
+    /** Returns the positions of the keys that an argument counts. */
+    public static KeyPositions counted(int index) {
+        return NONE.andCounted(index);
     }
 
     /** Returns these positions plus the keys that an argument counts. */
@@ -61,10 +68,15 @@ public record KeyPositions(
         return countIndex > 0 || search != null;
     }
 
+    /** Returns the index of the last key of the fixed range in a request. */
+    public int lastOf(byte[][] request) {
+        return last < 0 ? request.length + last : last;
+    }
+
     /** Returns the keys of a request with a valid arity, or fails if they cannot be found. */
     public List<byte[]> keysOf(byte[][] request) {
         var keys = new ArrayList<byte[]>();
-        for (int i = first; i > 0 && i <= (last < 0 ? request.length + last : last); i += step) {
+        for (int i = first; i > 0 && i <= lastOf(request); i += step) {
             keys.add(request[i]);
         }
         if (countIndex > 0) {

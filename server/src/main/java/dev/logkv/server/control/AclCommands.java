@@ -1,5 +1,7 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.SECRET;
+
 import dev.logkv.server.acl.Denial;
 import dev.logkv.server.acl.Selector;
 import dev.logkv.server.acl.User;
@@ -7,8 +9,9 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Acl;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.DenialLog;
@@ -31,31 +34,49 @@ public final class AclCommands {
     private final Executor executor;
     private final Acl acl;
 
-    private AclCommands(Executor executor) {
+    public AclCommands(Executor executor) {
         this.executor = executor;
         this.acl = executor.acl();
     }
 
-    public static void declare(Executor executor) {
-        var commands = new AclCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.SERVER);
-        group.connection(
-                "acl|whoami",
-                2,
-                "",
-                call -> call.reply().bulk(Text.utf8(Client.of(call).userName())));
-        group.node("acl|users", 2, "", call -> commands.list(call, User::name));
-        group.node("acl|list", 2, "", call -> commands.list(call, User::describe));
-        group.node("acl|getuser", 3, "username", commands::getUser);
-        group.node("acl|cat", -2, "[category]", commands::categories);
-        group.node("acl|dryrun", -4, "username command [arg ...]", commands::dryRun)
-                .with(Flag.SECRET);
-        group.node("acl|genpass", -2, "[bits]", AclCommands::generatePassword);
-        group.node("acl|log", -2, "[count | RESET]", commands::log);
-        group.node("acl|load", 2, "", commands::load);
-        group.node("acl|setuser", -3, "username [rule ...]", AclCommands::refuse).with(Flag.SECRET);
-        group.node("acl|deluser", -3, "username [username ...]", AclCommands::refuse);
-        group.node("acl|save", 2, "", AclCommands::refuse);
+    public static void declare(CommandTable table, Receiver<AclCommands> self) {
+        Rows group = table.group(Group.SERVER);
+        group.connection("acl|whoami", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(call -> call.reply().bulk(Text.utf8(Client.of(call).userName())));
+        group.node("acl|users", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, (commands, call) -> commands.list(call, User::name));
+        group.node("acl|list", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, (commands, call) -> commands.list(call, User::describe));
+        group.node("acl|getuser", 3, "username").noKeys().admin().runs(self, AclCommands::getUser);
+        group.node("acl|cat", -2, "[category]")
+                .noKeys()
+                .ordinary()
+                .runs(self, AclCommands::categories);
+        group.node("acl|dryrun", -4, "username command [arg ...]")
+                .noKeys()
+                .admin(SECRET)
+                .runs(self, AclCommands::dryRun);
+        group.node("acl|genpass", -2, "[bits]")
+                .noKeys()
+                .ordinary()
+                .runs(AclCommands::generatePassword);
+        group.node("acl|log", -2, "[count | RESET]").noKeys().admin().runs(self, AclCommands::log);
+        group.node("acl|load", 2, "").noKeys().admin().runs(self, AclCommands::load);
+        group.node("acl|setuser", -3, "username [rule ...]")
+                .noKeys()
+                .admin(SECRET)
+                .runs(AclCommands::refuse);
+        group.node("acl|deluser", -3, "username [username ...]")
+                .noKeys()
+                .admin()
+                .runs(AclCommands::refuse);
+        group.node("acl|save", 2, "").noKeys().admin().runs(AclCommands::refuse);
     }
 
     private void list(Call call, Function<User, String> text) {

@@ -1,9 +1,13 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.KEEPS_CACHING;
+import static dev.logkv.server.command.Flag.NETWORK_ONLY;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.resp.CommandException;
@@ -14,27 +18,42 @@ import dev.logkv.server.resp.Text;
 public final class ClientCommands {
     private final Executor executor;
 
-    private ClientCommands(Executor executor) {
+    public ClientCommands(Executor executor) {
         this.executor = executor;
     }
 
-    public static void declare(Executor executor) {
-        var commands = new ClientCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.CONNECTION);
-        group.connection("client|id", 2, "", call -> call.reply().integer(Client.of(call).id()));
-        group.connection("client|setname", 3, "connection-name", ClientCommands::setName);
-        group.connection("client|getname", 2, "", ClientCommands::getName);
-        group.connection(
-                "client|setinfo",
-                4,
-                "<LIB-NAME libname | LIB-VER libver>",
-                ClientCommands::setLibrary);
-        group.connection("client|no-evict", 3, "<ON | OFF>", ClientCommands::setNoEvict);
-        group.connection("client|reply", 3, "<ON | OFF | SKIP>", ClientCommands::setReplyMode)
-                .with(Flag.NETWORK_ONLY);
-        group.node("client|unblock", -3, "client-id [TIMEOUT | ERROR]", commands::unblock);
-        group.node("client|pause", -3, "timeout [WRITE | ALL]", commands::pause);
-        group.node("client|unpause", 2, "", commands::unpause);
+    public static void declare(CommandTable table, Receiver<ClientCommands> self) {
+        Rows group = table.group(Group.CONNECTION, KEEPS_CACHING);
+        group.connection("client|id", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(call -> call.reply().integer(Client.of(call).id()));
+        group.connection("client|setname", 3, "connection-name")
+                .noKeys()
+                .ordinary()
+                .runs(ClientCommands::setName);
+        group.connection("client|getname", 2, "").noKeys().ordinary().runs(ClientCommands::getName);
+        group.connection("client|setinfo", 4, "<LIB-NAME libname | LIB-VER libver>")
+                .noKeys()
+                .ordinary()
+                .runs(ClientCommands::setLibrary);
+        group.connection("client|no-evict", 3, "<ON | OFF>")
+                .noKeys()
+                .admin()
+                .runs(ClientCommands::setNoEvict);
+        group.connection("client|reply", 3, "<ON | OFF | SKIP>")
+                .noKeys()
+                .ordinary(NETWORK_ONLY)
+                .runs(ClientCommands::setReplyMode);
+        group.node("client|unblock", -3, "client-id [TIMEOUT | ERROR]")
+                .noKeys()
+                .admin()
+                .runs(self, ClientCommands::unblock);
+        group.node("client|pause", -3, "timeout [WRITE | ALL]")
+                .noKeys()
+                .admin()
+                .runs(self, ClientCommands::pause);
+        group.node("client|unpause", 2, "").noKeys().admin().runs(self, ClientCommands::unpause);
     }
 
     /** Parses a timeout in milliseconds. */

@@ -1,9 +1,13 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.KEEPS_CACHING;
+
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.ClientDescription;
 import dev.logkv.server.executor.Executor;
@@ -21,25 +25,30 @@ import java.util.stream.Stream;
 public final class ClientListCommands {
     private final Executor executor;
 
-    private ClientListCommands(Executor executor) {
+    public ClientListCommands(Executor executor) {
         this.executor = executor;
     }
 
-    public static void declare(Executor executor) {
-        var commands = new ClientListCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.CONNECTION);
-        group.connection(
-                "client|info", 2, "", call -> commands.describe(call, List.of(Client.of(call))));
+    public static void declare(CommandTable table, Receiver<ClientListCommands> self) {
+        Rows group = table.group(Group.CONNECTION, KEEPS_CACHING);
+        group.connection("client|info", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(self, (commands, call) -> commands.describe(call, List.of(Client.of(call))));
         group.node(
-                "client|list",
-                -2,
-                "[TYPE <NORMAL | MASTER | REPLICA | PUBSUB> | ID client-id [client-id ...]]",
-                commands::list);
+                        "client|list",
+                        -2,
+                        "[TYPE <NORMAL | MASTER | REPLICA | PUBSUB> | ID client-id [client-id ...]]")
+                .noKeys()
+                .admin()
+                .runs(self, ClientListCommands::list);
         group.node(
-                "client|kill",
-                -3,
-                "[ip:port] [ID client-id] [TYPE <NORMAL | MASTER | REPLICA | PUBSUB>] [USER username] [ADDR ip:port] [LADDR ip:port] [SKIPME <YES | NO>]",
-                commands::kill);
+                        "client|kill",
+                        -3,
+                        "[ip:port] [ID client-id] [TYPE <NORMAL | MASTER | REPLICA | PUBSUB>] [USER username] [ADDR ip:port] [LADDR ip:port] [SKIPME <YES | NO>]")
+                .noKeys()
+                .admin()
+                .runs(self, ClientListCommands::kill);
     }
 
     private void list(Call call) {

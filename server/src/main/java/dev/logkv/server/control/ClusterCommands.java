@@ -1,8 +1,14 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.keyspace.Slots;
@@ -12,77 +18,142 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology.Member;
 import java.util.List;
+import java.util.Objects;
 
 /** The commands of Redis Cluster's clients, and those of a cluster's operator. */
 public final class ClusterCommands {
     private final Executor executor;
     private final Cluster cluster;
 
-    private ClusterCommands(Executor executor, Cluster cluster) {
+    public ClusterCommands(Executor executor) {
         this.executor = executor;
-        this.cluster = cluster;
+        this.cluster = Objects.requireNonNull(executor.cluster());
     }
 
-    public static void declare(Executor executor) {
-        CommandTable.Declarations group = executor.commands().group(Group.SERVER);
-        Cluster cluster = executor.cluster();
-        if (cluster == null) {
-            group.node("cluster", -2, "subcommand [argument ...]", ClusterCommands::refuse);
-            for (String name : List.of("asking", "readonly", "readwrite")) {
-                group.node(name, 1, "", ClusterCommands::refuse);
-            }
-        } else {
-            var commands = new ClusterCommands(executor, cluster);
-            commands.declareForClients(group);
-            commands.declareForOperators(group);
-        }
+    /** Declares the commands of a standalone server, which only refuse. */
+    public static void declareDisabled(CommandTable table) {
+        Rows group = table.group(Group.SERVER);
+        group.node("cluster", -2, "subcommand [argument ...]")
+                .noKeys()
+                .ordinary()
+                .runs(ClusterCommands::refuse);
+        group.node("asking", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .about(Category.CONNECTION)
+                .runs(ClusterCommands::refuse);
+        group.node("readonly", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .about(Category.CONNECTION)
+                .runs(ClusterCommands::refuse);
+        group.node("readwrite", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .about(Category.CONNECTION)
+                .runs(ClusterCommands::refuse);
     }
 
-    private void declareForClients(CommandTable.Declarations group) {
-        group.node("cluster|slots", 2, "", call -> TopologyReplies.slots(call.reply(), roles()));
-        group.node("cluster|shards", 2, "", call -> TopologyReplies.shards(call.reply(), roles()));
-        group.node(
-                "cluster|nodes",
-                2,
-                "",
-                call -> call.reply().verbatim(TopologyReplies.nodes(roles())));
-        group.node(
-                "cluster|info",
-                2,
-                "",
-                call -> call.reply().verbatim(TopologyReplies.info(roles())));
-        group.node("cluster|replicas", 3, "node-id", this::replicas);
-        group.node("cluster|slaves", 3, "node-id", this::replicas);
-        group.node("cluster|myid", 2, "", call -> call.reply().bulk(cluster.topology().self()));
-        group.node(
-                "cluster|keyslot",
-                3,
-                "key",
-                call -> call.reply().integer(Slots.of(call.argument(2))));
+    public static void declare(CommandTable table, Receiver<ClusterCommands> self) {
+        Rows group = table.group(Group.SERVER);
+        declareForClients(group, self);
+        declareForOperators(group, self);
+    }
+
+    private static void declareForClients(Rows group, Receiver<ClusterCommands> self) {
+        group.node("cluster|slots", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, ClusterCommands::slots);
+        group.node("cluster|shards", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, ClusterCommands::shards);
+        group.node("cluster|nodes", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, ClusterCommands::nodes);
+        group.node("cluster|info", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, ClusterCommands::info);
+        group.node("cluster|replicas", 3, "node-id")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::replicas);
+        group.node("cluster|slaves", 3, "node-id")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::replicas);
+        group.node("cluster|myid", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, ClusterCommands::myId);
+        group.node("cluster|keyslot", 3, "key")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(call -> call.reply().integer(Slots.of(call.argument(2))));
         // Only whole shards move, so no node ever replies ASK.
-        group.connection("asking", 1, "", call -> call.reply().ok());
-        group.connection("readonly", 1, "", call -> setReadOnly(call, true));
-        group.connection("readwrite", 1, "", call -> setReadOnly(call, false));
+        group.connection("asking", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .about(Category.CONNECTION)
+                .runs(call -> call.reply().ok());
+        group.connection("readonly", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .about(Category.CONNECTION)
+                .runs(call -> setReadOnly(call, true));
+        group.connection("readwrite", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .about(Category.CONNECTION)
+                .runs(call -> setReadOnly(call, false));
     }
 
-    private void declareForOperators(CommandTable.Declarations group) {
-        group.node(
-                "cluster|status",
-                2,
-                "",
-                call -> call.reply().bulk(ClusterStatus.of(cluster.topology())));
-        group.node("cluster|raftaddress", 2, "", this::raftAddress);
-        group.node("cluster|remove", 3, "node-id", this::remove);
-        group.node("cluster|rebalance", 2, "", _ -> rebalance());
-        group.node(
-                "cluster|digest",
-                2,
-                "",
-                _ -> executor.dispatcher().replyLater(cluster::digests, ClusterCommands::digests));
+    private static void declareForOperators(Rows group, Receiver<ClusterCommands> self) {
+        group.node("cluster|status", 2, "").noKeys().ordinary().runs(self, ClusterCommands::status);
+        group.node("cluster|raftaddress", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::raftAddress);
+        group.node("cluster|remove", 3, "node-id")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::remove);
+        group.node("cluster|rebalance", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::rebalance);
+        group.node("cluster|digest", 2, "").noKeys().admin().runs(self, ClusterCommands::digest);
     }
 
     private Roles roles() {
         return new Roles(cluster.topology());
+    }
+
+    private void slots(Call call) {
+        TopologyReplies.slots(call.reply(), roles());
+    }
+
+    private void shards(Call call) {
+        TopologyReplies.shards(call.reply(), roles());
+    }
+
+    private void nodes(Call call) {
+        call.reply().verbatim(TopologyReplies.nodes(roles()));
+    }
+
+    private void info(Call call) {
+        call.reply().verbatim(TopologyReplies.info(roles()));
+    }
+
+    private void myId(Call call) {
+        call.reply().bulk(cluster.topology().self());
+    }
+
+    private void status(Call call) {
+        call.reply().bulk(ClusterStatus.of(cluster.topology()));
     }
 
     private void replicas(Call call) {
@@ -114,12 +185,16 @@ public final class ClusterCommands {
         executor.dispatcher().replyLater(() -> cluster.remove(id), (reply, _) -> reply.ok());
     }
 
-    private void rebalance() {
+    private void rebalance(Call call) {
         executor.dispatcher()
                 .replyLater(
                         cluster::rebalance,
                         (reply, move) ->
                                 move.map(Text::utf8).ifPresentOrElse(reply::bulk, reply::nil));
+    }
+
+    private void digest(Call call) {
+        executor.dispatcher().replyLater(cluster::digests, ClusterCommands::digests);
     }
 
     private static void digests(ReplyBuffer reply, List<Cluster.Digest> digests) {

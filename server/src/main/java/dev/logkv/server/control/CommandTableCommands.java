@@ -6,6 +6,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -25,23 +26,35 @@ public final class CommandTableCommands {
 
     public static void declare(CommandTable table) {
         var commands = new CommandTableCommands(table);
-        CommandTable.Declarations group = table.group(Group.SERVER);
-        group.node("command", -1, "", commands::info);
+        Rows group = table.group(Group.SERVER).about(Category.CONNECTION);
+        group.node("command", -1, "").noKeys().ordinary().runs(commands::info);
+        group.node("command|count", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(call -> call.reply().integer(commands.topLevel().size()));
+        group.node("command|info", -2, "[command-name ...]")
+                .noKeys()
+                .ordinary()
+                .runs(commands::info);
+        group.node("command|docs", -2, "[command-name ...]")
+                .noKeys()
+                .ordinary()
+                .runs(commands::docs);
         group.node(
-                "command|count", 2, "", call -> call.reply().integer(commands.topLevel().size()));
-        group.node("command|info", -2, "[command-name ...]", commands::info);
-        group.node("command|docs", -2, "[command-name ...]", commands::docs);
-        group.node(
-                "command|list",
-                -2,
-                "[FILTERBY <MODULE module-name | ACLCAT category | PATTERN pattern>]",
-                commands::list);
-        group.node("command|getkeys", -3, "command [arg ...]", call -> commands.keys(call, false));
-        group.node(
-                "command|getkeysandflags",
-                -3,
-                "command [arg ...]",
-                call -> commands.keys(call, true));
+                        "command|list",
+                        -2,
+                        "[FILTERBY <MODULE module-name | ACLCAT category | PATTERN pattern>]")
+                .noKeys()
+                .ordinary()
+                .runs(commands::list);
+        group.node("command|getkeys", -3, "command [arg ...]")
+                .noKeys()
+                .ordinary()
+                .runs(call -> commands.keys(call, false));
+        group.node("command|getkeysandflags", -3, "command [arg ...]")
+                .noKeys()
+                .ordinary()
+                .runs(call -> commands.keys(call, true));
     }
 
     private void info(Call call) {
@@ -126,7 +139,7 @@ public final class CommandTableCommands {
     }
 
     private List<Command> topLevel() {
-        return table.all().stream().filter(command -> !command.name().contains("|")).toList();
+        return table.all().stream().filter(command -> !command.isSubcommand()).toList();
     }
 
     private Optional<Command> named(byte[] name) {

@@ -3,6 +3,8 @@ package dev.logkv.server.control;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.data.BucketCommands;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
@@ -18,20 +20,27 @@ import java.util.Map;
 public final class CompactionCommands {
     private final Compactions compactions;
 
-    private CompactionCommands(Compactions compactions) {
+    public CompactionCommands(Compactions compactions) {
         this.compactions = compactions;
     }
 
-    public static void declare(CommandTable table, Compactions compactions) {
-        var commands = new CompactionCommands(compactions);
-        CommandTable.Declarations group = table.group(Group.SERVER);
+    public static void declare(CommandTable table, Receiver<CompactionCommands> self) {
+        Rows group = table.group(Group.SERVER);
         group.node(
-                "kv.compact|start",
-                -2,
-                "[DB index | BUCKET bucket " + BucketCommands.BOUNDS + "]",
-                call -> call.reply().integer(compactions.start(scope(call))));
-        group.node("kv.compact|status", 2, "", commands::status);
-        group.node("kv.compact|cancel", -2, "[id]", commands::cancel);
+                        "kv.compact|start",
+                        -2,
+                        "[DB index | BUCKET bucket " + BucketCommands.BOUNDS + "]")
+                .noKeys()
+                .admin()
+                .runs(self, CompactionCommands::start);
+        group.node("kv.compact|status", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, CompactionCommands::status);
+        group.node("kv.compact|cancel", -2, "[id]")
+                .noKeys()
+                .admin()
+                .runs(self, CompactionCommands::cancel);
     }
 
     /** Returns the numbers of a status, by their names in replies and in {@code INFO}. */
@@ -62,6 +71,10 @@ public final class CompactionCommands {
                     BucketCommands.bucketName(call, 3), BucketCommands.bounds(call, 4));
         }
         throw CommandException.syntax();
+    }
+
+    private void start(Call call) {
+        call.reply().integer(compactions.start(scope(call)));
     }
 
     private void status(Call call) {

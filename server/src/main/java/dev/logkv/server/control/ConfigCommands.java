@@ -1,9 +1,12 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.SECRET;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
@@ -22,28 +25,36 @@ public final class ConfigCommands {
     private final Executor executor;
     private final Map<String, Setting> byName = new LinkedHashMap<>();
 
-    private ConfigCommands(Executor executor, Node node, StreamNodeLimits nodeLimits) {
+    public ConfigCommands(Executor executor, Node node, StreamNodeLimits nodeLimits) {
         this.executor = executor;
         for (Setting setting : Settings.of(executor, node, nodeLimits)) {
             setting.names().forEach(name -> byName.put(name, setting));
         }
     }
 
-    public static void declare(Executor executor, Node node, StreamNodeLimits nodeLimits) {
-        var commands = new ConfigCommands(executor, node, nodeLimits);
-        CommandTable.Declarations group = executor.commands().group(Group.SERVER);
-        group.node("config|get", -3, "parameter [parameter ...]", commands::get);
+    public static void declare(CommandTable table, Receiver<ConfigCommands> self) {
+        Rows group = table.group(Group.SERVER);
+        group.node("config|get", -3, "parameter [parameter ...]")
+                .noKeys()
+                .admin()
+                .runs(self, ConfigCommands::get);
         // A client may try to set a password, although there is no such setting.
-        group.node("config|set", -4, "parameter value [parameter value ...]", commands::set)
-                .with(Flag.SECRET);
-        group.node("config|resetstat", 2, "", commands::resetStatistics);
-        group.node(
-                "config|rewrite",
-                2,
-                "",
-                _ -> {
-                    throw new CommandException("ERR The server is running without a config file");
-                });
+        group.node("config|set", -4, "parameter value [parameter value ...]")
+                .noKeys()
+                .admin(SECRET)
+                .runs(self, ConfigCommands::set);
+        group.node("config|resetstat", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, ConfigCommands::resetStatistics);
+        group.node("config|rewrite", 2, "")
+                .noKeys()
+                .admin()
+                .runs(
+                        _ -> {
+                            throw new CommandException(
+                                    "ERR The server is running without a config file");
+                        });
     }
 
     private void get(Call call) {

@@ -1,10 +1,21 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+import static dev.logkv.server.command.Flag.NEEDS_SESSION;
+import static dev.logkv.server.command.Flag.NETWORK_ONLY;
+import static dev.logkv.server.command.Flag.NOT_QUEUED;
+import static dev.logkv.server.command.Flag.NO_AUTH;
+import static dev.logkv.server.command.Flag.SECRET;
+import static dev.logkv.server.command.Flag.WHILE_SUBSCRIBED;
+
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Route;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.resp.CommandException;
@@ -24,28 +35,41 @@ public final class ConnectionCommands {
 
     private final Executor executor;
 
-    private ConnectionCommands(Executor executor) {
+    public ConnectionCommands(Executor executor) {
         this.executor = executor;
     }
 
-    public static void declare(Executor executor) {
-        var commands = new ConnectionCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.CONNECTION);
-        group.connection(
-                        "hello",
-                        -1,
-                        "[protover [AUTH username password] [SETNAME clientname]]",
-                        commands::hello)
-                .with(Flag.NO_AUTH, Flag.SECRET, Flag.NETWORK_ONLY);
-        group.connection("auth", -2, "[username] password", commands::auth)
-                .with(Flag.NO_AUTH, Flag.SECRET);
-        group.connection("select", 2, "index", ConnectionCommands::select);
-        group.connection("ping", -1, "[message]", commands::ping).with(Flag.WHILE_SUBSCRIBED);
-        group.connection("echo", 2, "message", call -> call.reply().bulk(call.argument(1)));
-        group.connection("reset", 1, "", commands::reset)
-                .with(Flag.NO_AUTH, Flag.NOT_QUEUED, Flag.WHILE_SUBSCRIBED);
-        group.connection("quit", -1, "", ConnectionCommands::quit)
-                .with(Flag.NO_AUTH, Flag.NOT_QUEUED, Flag.WHILE_SUBSCRIBED);
+    public static void declare(CommandTable table, Receiver<ConnectionCommands> self) {
+        Rows group = table.group(Group.CONNECTION);
+        group.connection("hello", -1, "[protover [AUTH username password] [SETNAME clientname]]")
+                .noKeys()
+                .ordinary(FAST, NO_AUTH, SECRET, NETWORK_ONLY)
+                .runs(self, ConnectionCommands::hello);
+        group.connection("auth", -2, "[username] password")
+                .noKeys()
+                .ordinary(FAST, NO_AUTH, SECRET)
+                .runs(self, ConnectionCommands::auth);
+        group.connection("select", 2, "index")
+                .noKeys()
+                .ordinary(FAST, IN_SCRIPTS, NEEDS_SESSION)
+                .runs(ConnectionCommands::select);
+        group.connection("ping", -1, "[message]")
+                .noKeys()
+                .ordinary(FAST, WHILE_SUBSCRIBED, IN_SCRIPTS)
+                .runs(self, ConnectionCommands::ping);
+        group.connection("echo", 2, "message")
+                .noKeys()
+                .ordinary(FAST, IN_SCRIPTS)
+                .runs(call -> call.reply().bulk(call.argument(1)));
+        group.connection("reset", 1, "")
+                .noKeys()
+                .ordinary(FAST, NO_AUTH, NOT_QUEUED, WHILE_SUBSCRIBED)
+                .routed(Route.HOME_LANE)
+                .runs(self, ConnectionCommands::reset);
+        group.connection("quit", -1, "")
+                .noKeys()
+                .ordinary(FAST, NO_AUTH, NOT_QUEUED, WHILE_SUBSCRIBED)
+                .runs(ConnectionCommands::quit);
     }
 
     private void hello(Call call) {

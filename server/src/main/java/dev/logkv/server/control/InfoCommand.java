@@ -1,10 +1,15 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Scripts;
 import dev.logkv.server.executor.Statistics;
@@ -60,17 +65,19 @@ public final class InfoCommand {
                     new Section("Store", true, (_, report) -> store(report)),
                     new Section("Keyspace", true, this::keyspace));
 
-    private InfoCommand(Executor executor, Node node) {
+    public InfoCommand(Executor executor, Node node) {
         this.executor = executor;
         this.statistics = executor.statistics();
         this.node = node;
         executor.keyspace().random().nextBytes(runId);
     }
 
-    public static void declare(Executor executor, Node node) {
-        executor.commands()
-                .group(Group.SERVER)
-                .node("info", -1, "[section [section ...]]", new InfoCommand(executor, node)::run);
+    public static void declare(CommandTable table, Receiver<InfoCommand> self) {
+        Rows group = table.group(Group.SERVER);
+        group.node("info", -1, "[section [section ...]]")
+                .noKeys()
+                .dangerous(IN_SCRIPTS)
+                .runs(self, InfoCommand::run);
     }
 
     private void run(Call call) {

@@ -1,9 +1,19 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.CHANGES_SUBSCRIPTIONS;
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+import static dev.logkv.server.command.Flag.NETWORK_ONLY;
+import static dev.logkv.server.command.Flag.PUBLISHES;
+import static dev.logkv.server.command.Flag.WHILE_SUBSCRIBED;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Route;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Dispatcher;
 import dev.logkv.server.executor.Executor;
@@ -20,55 +30,98 @@ public final class PubSubCommands {
     private final Dispatcher dispatcher;
     private final PubSub pubSub;
 
-    private PubSubCommands(Executor executor) {
+    public PubSubCommands(Executor executor) {
         this.dispatcher = executor.dispatcher();
         this.pubSub = executor.pubSub();
     }
 
-    public static void declare(Executor executor) {
-        PubSub pubSub = executor.pubSub();
-        var commands = new PubSubCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.PUBSUB);
-        commands.declareKind(group, "", "channel", pubSub.channels());
-        commands.declareKind(group, "p", "pattern", pubSub.patterns());
-        commands.declareKind(group, "s", "shardchannel", pubSub.shardChannels());
-        group.node("publish", 3, "channel message", call -> commands.publish(call, false))
-                .with(Flag.PUBLISHES);
-        group.node("spublish", 3, "shardchannel message", call -> commands.publish(call, true))
-                .with(Flag.PUBLISHES);
-        group.node("pubsub|channels", -2, "[pattern]", call -> names(call, pubSub.channels()));
-        group.node(
-                "pubsub|shardchannels",
-                -2,
-                "[pattern]",
-                call -> names(call, pubSub.shardChannels()));
-        group.node("pubsub|numsub", -2, "[channel ...]", call -> counts(call, pubSub.channels()));
-        group.node(
-                "pubsub|shardnumsub",
-                -2,
-                "[shardchannel ...]",
-                call -> counts(call, pubSub.shardChannels()));
-        group.node(
-                "pubsub|numpat",
-                2,
-                "",
-                call -> call.reply().integer(pubSub.patterns().names().size()));
-    }
+    public static void declare(CommandTable table, Receiver<PubSubCommands> self) {
+        Rows subscriptions =
+                table.group(Group.PUBSUB, CHANGES_SUBSCRIPTIONS, WHILE_SUBSCRIBED, NETWORK_ONLY);
+        subscriptions
+                .connection("subscribe", -2, "channel [channel ...]")
+                .channels(KeyPositions.ALL)
+                .ordinary()
+                .routed(Route.HOME_LANE)
+                .runs(
+                        self,
+                        (commands, call) -> commands.subscribe(call, commands.pubSub.channels()));
+        subscriptions
+                .connection("unsubscribe", -1, "[channel ...]")
+                .noKeys()
+                .ordinary()
+                .routed(Route.HOME_LANE)
+                .runs(
+                        self,
+                        (commands, call) -> commands.unsubscribe(call, commands.pubSub.channels()));
+        subscriptions
+                .connection("psubscribe", -2, "pattern [pattern ...]")
+                .channelPatterns(KeyPositions.ALL)
+                .ordinary()
+                .routed(Route.HOME_LANE)
+                .runs(
+                        self,
+                        (commands, call) -> commands.subscribe(call, commands.pubSub.patterns()));
+        subscriptions
+                .connection("punsubscribe", -1, "[pattern ...]")
+                .noKeys()
+                .ordinary()
+                .routed(Route.HOME_LANE)
+                .runs(
+                        self,
+                        (commands, call) -> commands.unsubscribe(call, commands.pubSub.patterns()));
+        subscriptions
+                .connection("ssubscribe", -2, "shardchannel [shardchannel ...]")
+                .channels(KeyPositions.ALL)
+                .ordinary()
+                .routed(Route.HOME_LANE)
+                .runs(
+                        self,
+                        (commands, call) ->
+                                commands.subscribe(call, commands.pubSub.shardChannels()));
+        subscriptions
+                .connection("sunsubscribe", -1, "[shardchannel ...]")
+                .noKeys()
+                .ordinary()
+                .routed(Route.HOME_LANE)
+                .runs(
+                        self,
+                        (commands, call) ->
+                                commands.unsubscribe(call, commands.pubSub.shardChannels()));
 
-    private void declareKind(
-            CommandTable.Declarations group, String prefix, String noun, Subscriptions kind) {
-        group.connection(
-                        prefix + "subscribe",
-                        -2,
-                        noun + " [" + noun + " ...]",
-                        call -> subscribe(call, kind))
-                .with(Flag.WHILE_SUBSCRIBED, Flag.NETWORK_ONLY);
-        group.connection(
-                        prefix + "unsubscribe",
-                        -1,
-                        "[" + noun + " ...]",
-                        call -> unsubscribe(call, kind))
-                .with(Flag.WHILE_SUBSCRIBED, Flag.NETWORK_ONLY);
+        Rows group = table.group(Group.PUBSUB);
+        group.node("publish", 3, "channel message")
+                .channels(KeyPositions.FIRST)
+                .ordinary(FAST, PUBLISHES, IN_SCRIPTS)
+                .runs(self, (commands, call) -> commands.publish(call, false));
+        group.node("spublish", 3, "shardchannel message")
+                .channels(KeyPositions.FIRST)
+                .ordinary(FAST, PUBLISHES, IN_SCRIPTS)
+                .runs(self, (commands, call) -> commands.publish(call, true));
+        group.about().container("pubsub"); // as in Redis, its HELP is not in @pubsub
+        group.node("pubsub|channels", -2, "[pattern]")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, (commands, call) -> names(call, commands.pubSub.channels()));
+        group.node("pubsub|shardchannels", -2, "[pattern]")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, (commands, call) -> names(call, commands.pubSub.shardChannels()));
+        group.node("pubsub|numsub", -2, "[channel ...]")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, (commands, call) -> counts(call, commands.pubSub.channels()));
+        group.node("pubsub|shardnumsub", -2, "[shardchannel ...]")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, (commands, call) -> counts(call, commands.pubSub.shardChannels()));
+        group.node("pubsub|numpat", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(
+                        self,
+                        (commands, call) ->
+                                call.reply().integer(commands.pubSub.patterns().names().size()));
     }
 
     private void subscribe(Call call, Subscriptions kind) {

@@ -1,9 +1,16 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.NEEDS_SCRIPTS;
+import static dev.logkv.server.command.Flag.RUNS_SCRIPT;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Scripts;
 import dev.logkv.server.resp.CommandException;
@@ -18,22 +25,39 @@ public final class ScriptCommands {
 
     private final Executor executor;
 
-    private ScriptCommands(Executor executor) {
+    public ScriptCommands(Executor executor) {
         this.executor = executor;
     }
 
-    public static void declare(Executor executor) {
-        var commands = new ScriptCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.SCRIPTING);
-        KeyPositions keys = KeyPositions.NONE.andCounted(2);
-        group.script("eval", -3, "script" + INPUT, commands::eval).with(keys);
-        group.script("evalsha", -3, "sha1" + INPUT, commands::evalSha).with(keys);
-        group.read("eval_ro", -3, "script" + INPUT, commands::eval).with(keys);
-        group.read("evalsha_ro", -3, "sha1" + INPUT, commands::evalSha).with(keys);
-        group.node("script|load", 3, "script", commands::load);
-        group.node("script|exists", -3, "sha1 [sha1 ...]", commands::exists);
-        group.node("script|flush", -2, "[ASYNC | SYNC]", commands::flush);
-        group.node("script|kill", 2, "", ScriptCommands::kill);
+    public static void declare(CommandTable table, Receiver<ScriptCommands> self) {
+        Rows group = table.group(Group.SCRIPTING, NEEDS_SCRIPTS);
+        KeyPositions keys = KeyPositions.counted(2);
+        group.script("eval", -3, "script" + INPUT)
+                .keys(keys, READ_WRITE)
+                .ordinary()
+                .runs(self, ScriptCommands::eval);
+        group.script("evalsha", -3, "sha1" + INPUT)
+                .keys(keys, READ_WRITE)
+                .ordinary()
+                .runs(self, ScriptCommands::evalSha);
+        group.read("eval_ro", -3, "script" + INPUT)
+                .keys(keys, READ)
+                .ordinary(RUNS_SCRIPT)
+                .runs(self, ScriptCommands::eval);
+        group.read("evalsha_ro", -3, "sha1" + INPUT)
+                .keys(keys, READ)
+                .ordinary(RUNS_SCRIPT)
+                .runs(self, ScriptCommands::evalSha);
+        group.node("script|load", 3, "script").noKeys().ordinary().runs(self, ScriptCommands::load);
+        group.node("script|exists", -3, "sha1 [sha1 ...]")
+                .noKeys()
+                .ordinary()
+                .runs(self, ScriptCommands::exists);
+        group.node("script|flush", -2, "[ASYNC | SYNC]")
+                .noKeys()
+                .ordinary()
+                .runs(self, ScriptCommands::flush);
+        group.node("script|kill", 2, "").noKeys().ordinary().runs(ScriptCommands::kill);
     }
 
     private void eval(Call call) {

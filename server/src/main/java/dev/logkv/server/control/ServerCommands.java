@@ -1,8 +1,14 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.SlowLog;
 import dev.logkv.server.resp.CommandException;
@@ -15,28 +21,42 @@ import java.util.Set;
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
-    private ServerCommands() {}
+    private final Executor executor;
+    private final SlowLog slowLog;
 
-    public static void declare(Executor executor) {
-        SlowLog slowLog = executor.slowLog();
-        CommandTable.Declarations group = executor.commands().group(Group.SERVER);
-        group.node("slowlog|get", -2, "[count]", call -> slowEntries(call, slowLog));
-        group.node("slowlog|len", 2, "", call -> call.reply().integer(slowLog.entries().size()));
-        group.node(
-                "slowlog|reset",
-                2,
-                "",
-                call -> {
-                    slowLog.clear();
-                    call.reply().ok();
-                });
-        group.node("time", 1, "", ServerCommands::time);
-        group.node("role", 1, "", call -> Replication.of(executor).writeRole(call.reply()));
-        group.node("wait", 3, "numreplicas timeout", call -> waitForReplicas(call, executor));
-        group.node("function|flush", -2, "[ASYNC | SYNC]", ServerCommands::flushFunctions);
+    public ServerCommands(Executor executor) {
+        this.executor = executor;
+        this.slowLog = executor.slowLog();
     }
 
-    private static void slowEntries(Call call, SlowLog slowLog) {
+    public static void declare(CommandTable table, Receiver<ServerCommands> self) {
+        Rows group = table.group(Group.SERVER);
+        group.node("slowlog|get", -2, "[count]")
+                .noKeys()
+                .admin()
+                .runs(self, ServerCommands::slowEntries);
+        group.node("slowlog|len", 2, "").noKeys().admin().runs(self, ServerCommands::slowLength);
+        group.node("slowlog|reset", 2, "")
+                .noKeys()
+                .admin()
+                .runs(self, ServerCommands::resetSlowLog);
+        group.node("time", 1, "").noKeys().ordinary(FAST, IN_SCRIPTS).runs(ServerCommands::time);
+        group.node("role", 1, "").noKeys().admin(FAST).runs(self, ServerCommands::role);
+        group.node("wait", 3, "numreplicas timeout")
+                .noKeys()
+                .ordinary()
+                .about(Category.CONNECTION)
+                .runs(self, ServerCommands::waitForReplicas);
+        Rows functions = group.about(Category.SCRIPTING);
+        functions
+                .node("function|flush", -2, "[ASYNC | SYNC]")
+                .noKeys()
+                .ordinary()
+                .about(Category.SCRIPTING, Category.WRITE)
+                .runs(ServerCommands::flushFunctions);
+    }
+
+    private void slowEntries(Call call) {
         if (call.count() > 3) {
             throw CommandException.subcommandSyntax(call.request());
         }
@@ -63,6 +83,19 @@ public final class ServerCommands {
         }
     }
 
+    private void slowLength(Call call) {
+        call.reply().integer(slowLog.entries().size());
+    }
+
+    private void resetSlowLog(Call call) {
+        slowLog.clear();
+        call.reply().ok();
+    }
+
+    private void role(Call call) {
+        Replication.of(executor).writeRole(call.reply());
+    }
+
     /** Replies with the time by which keys expire, which has a resolution of a millisecond. */
     private static void time(Call call) {
         call.reply().array(2);
@@ -71,7 +104,7 @@ public final class ServerCommands {
     }
 
     /** A write is replicated before it is acknowledged, so this never waits. */
-    private static void waitForReplicas(Call call, Executor executor) {
+    private void waitForReplicas(Call call) {
         call.integer(1);
         ClientCommands.timeoutMillis(call, 2);
         call.reply().integer(Replication.guaranteedReplicas(executor));

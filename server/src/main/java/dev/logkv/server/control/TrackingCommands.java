@@ -1,10 +1,14 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.KEEPS_CACHING;
+import static dev.logkv.server.command.Flag.NETWORK_ONLY;
+
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
 import dev.logkv.server.executor.Tracker;
@@ -29,22 +33,31 @@ public final class TrackingCommands {
 
     private final Executor executor;
 
-    private TrackingCommands(Executor executor) {
+    public TrackingCommands(Executor executor) {
         this.executor = executor;
     }
 
-    public static void declare(Executor executor) {
-        CommandTable.Declarations group = executor.commands().group(Group.CONNECTION);
+    public static void declare(CommandTable table, Receiver<TrackingCommands> self) {
+        Rows group = table.group(Group.CONNECTION, KEEPS_CACHING);
         group.connection(
                         "client|tracking",
                         -3,
-                        "<ON | OFF> [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]",
-                        new TrackingCommands(executor)::tracking)
-                .with(Flag.NETWORK_ONLY);
-        group.connection("client|caching", 3, "<YES | NO>", TrackingCommands::caching);
-        group.connection(
-                "client|getredir", 2, "", call -> call.reply().integer(Client.of(call).redirect()));
-        group.connection("client|trackinginfo", 2, "", TrackingCommands::describe);
+                        "<ON | OFF> [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]")
+                .noKeys()
+                .ordinary(NETWORK_ONLY)
+                .runs(self, TrackingCommands::tracking);
+        group.connection("client|caching", 3, "<YES | NO>")
+                .noKeys()
+                .ordinary()
+                .runs(TrackingCommands::caching);
+        group.connection("client|getredir", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(call -> call.reply().integer(Client.of(call).redirect()));
+        group.connection("client|trackinginfo", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(TrackingCommands::describe);
     }
 
     private void tracking(Call call) {

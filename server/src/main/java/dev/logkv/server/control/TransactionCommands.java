@@ -1,10 +1,19 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.NEEDS_SESSION;
+import static dev.logkv.server.command.Flag.NOT_QUEUED;
+import static dev.logkv.server.command.Flag.RUNS_TRANSACTION;
+import static dev.logkv.server.command.Flag.WATCHES;
+import static dev.logkv.server.command.Permission.ANY;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Route;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.executor.Acl;
 import dev.logkv.server.executor.Client;
 import dev.logkv.server.executor.Executor;
@@ -17,20 +26,37 @@ import dev.logkv.server.resp.CommandException;
 public final class TransactionCommands {
     private final Executor executor;
 
-    private TransactionCommands(Executor executor) {
+    public TransactionCommands(Executor executor) {
         this.executor = executor;
     }
 
-    public static void declare(Executor executor) {
-        var commands = new TransactionCommands(executor);
-        CommandTable.Declarations group = executor.commands().group(Group.TRANSACTIONS);
-        group.connection("multi", 1, "", TransactionCommands::multi).with(Flag.NOT_QUEUED);
-        group.connection("exec", 1, "", commands::exec).with(Flag.NOT_QUEUED);
-        group.connection("discard", 1, "", commands::discard).with(Flag.NOT_QUEUED);
-        group.connection("watch", -2, "key [key ...]", commands::watch)
-                .with(Flag.NOT_QUEUED)
-                .with(KeyPositions.ALL);
-        group.connection("unwatch", 1, "", commands::unwatch);
+    public static void declare(CommandTable table, Receiver<TransactionCommands> self) {
+        Rows group = table.group(Group.TRANSACTIONS);
+        group.connection("multi", 1, "")
+                .noKeys()
+                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION)
+                .routed(Route.CURRENT_LANE)
+                .runs(TransactionCommands::multi);
+        group.connection("exec", 1, "")
+                .noKeys()
+                .ordinary(NOT_QUEUED, RUNS_TRANSACTION)
+                .routed(Route.CURRENT_LANE)
+                .runs(self, TransactionCommands::exec);
+        group.connection("discard", 1, "")
+                .noKeys()
+                .ordinary(FAST, NOT_QUEUED)
+                .routed(Route.CURRENT_LANE)
+                .runs(self, TransactionCommands::discard);
+        group.connection("watch", -2, "key [key ...]")
+                .keys(KeyPositions.ALL, ANY)
+                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, WATCHES)
+                .routed(Route.CURRENT_LANE)
+                .runs(self, TransactionCommands::watch);
+        group.connection("unwatch", 1, "")
+                .noKeys()
+                .ordinary(FAST)
+                .routed(Route.CURRENT_LANE)
+                .runs(self, TransactionCommands::unwatch);
     }
 
     private static void multi(Call call) {

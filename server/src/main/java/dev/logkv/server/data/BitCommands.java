@@ -1,8 +1,13 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
@@ -14,10 +19,16 @@ public final class BitCommands {
     private BitCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.BITMAP);
-        group.grow("setbit", 4, "key offset value", BitCommands::setbit);
-        group.read("getbit", 3, "key offset", BitCommands::getbit);
-        group.read("bitcount", -2, "key [start end [BYTE | BIT]]", BitCommands::bitcount);
+        Rows group = table.group(Group.BITMAP);
+        group.grow("setbit", 4, "key offset value")
+                .key(READ_WRITE)
+                .ordinary()
+                .runs(BitCommands::setbit);
+        group.read("getbit", 3, "key offset").key(READ).ordinary(FAST).runs(BitCommands::getbit);
+        group.read("bitcount", -2, "key [start end [BYTE | BIT]]")
+                .key(READ)
+                .ordinary()
+                .runs(BitCommands::bitcount);
     }
 
     private static void setbit(Call call) {

@@ -1,12 +1,16 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
-import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -33,32 +37,35 @@ public final class BucketCommands {
     private BucketCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.BUCKET);
+        Rows group = table.group(Group.BUCKET);
+        group.read("kv.get", 3, "bucket key")
+                .bucket(READ)
+                .ordinary(FAST)
+                .runs(call -> call.reply().bulk(bucket(call).get(key(call, 2))));
+        group.grow("kv.put", -4, "bucket key value [NX | XX] [" + TimeForm.SYNTAX + "]")
+                .bucket(WRITE)
+                .ordinary(FAST)
+                .runs(BucketCommands::put);
+        group.write("kv.del", -3, "bucket key [key ...]")
+                .bucket(WRITE)
+                .ordinary(FAST)
+                .runs(BucketCommands::delete);
+        group.grow("kv.cas", -4, "bucket key expected [value [" + TimeForm.SYNTAX + "]]")
+                .bucket(READ_WRITE)
+                .ordinary(FAST)
+                .runs(BucketCommands::compareAndSet);
+        group.write("kv.delrange", -4, "bucket " + BOUNDS)
+                .bucket(WRITE)
+                .dangerous()
+                .runs(BucketCommands::deleteRange);
         group.read(
-                "kv.get",
-                3,
-                "bucket key",
-                call -> call.reply().bulk(bucket(call).get(key(call, 2))));
-        group.grow(
-                "kv.put",
-                -4,
-                "bucket key value [NX | XX] [" + TimeForm.SYNTAX + "]",
-                BucketCommands::put);
-        group.write("kv.del", -3, "bucket key [key ...]", BucketCommands::delete);
-        group.grow(
-                "kv.cas",
-                -4,
-                "bucket key expected [value [" + TimeForm.SYNTAX + "]]",
-                BucketCommands::compareAndSet);
-        group.write("kv.delrange", -4, "bucket " + BOUNDS, BucketCommands::deleteRange);
-        group.read(
-                "kv.scan",
-                -2,
-                "bucket " + BOUNDS + " [AFTER key] [REV] [LIMIT count] [WITHEXPIRY]",
-                BucketCommands::scan);
-        group.read("kv.buckets", 1, "", BucketCommands::buckets)
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
+                        "kv.scan",
+                        -2,
+                        "bucket " + BOUNDS + " [AFTER key] [REV] [LIMIT count] [WITHEXPIRY]")
+                .bucket(READ)
+                .ordinary()
+                .runs(BucketCommands::scan);
+        group.read("kv.buckets", 1, "").allBuckets().ordinary().runs(BucketCommands::buckets);
     }
 
     /** Parses the name of a bucket that is not reserved. */

@@ -1,10 +1,13 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
-import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Route;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
@@ -18,39 +21,38 @@ public final class DatabaseCommands {
     private DatabaseCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.GENERIC);
-        group.read(
-                        "scan",
-                        -2,
-                        "cursor [MATCH pattern] [COUNT count] [TYPE type]",
-                        DatabaseCommands::scan)
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
-        group.read("keys", 2, "pattern", DatabaseCommands::keys)
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
-        group.read("randomkey", 1, "", call -> call.reply().bulk(call.database().randomKey()))
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
+        Rows group = table.group(Group.GENERIC);
+        group.read("scan", -2, "cursor [MATCH pattern] [COUNT count] [TYPE type]")
+                .allKeys()
+                .ordinary()
+                .routed(Route.BY_CURSOR)
+                .runs(DatabaseCommands::scan);
+        group.read("keys", 2, "pattern").allKeys().dangerous().runs(DatabaseCommands::keys);
+        group.read("randomkey", 1, "")
+                .allKeys()
+                .ordinary()
+                .runs(call -> call.reply().bulk(call.database().randomKey()));
         group = table.group(Group.SERVER);
-        group.read("dbsize", 1, "", call -> call.reply().integer(call.database().counts().keys()))
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
-        group.write(
-                        "flushdb",
-                        -1,
-                        "[ASYNC | SYNC]",
-                        call -> flush(call, call.database().index(), 1))
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
-        group.write(
-                        "flushall",
-                        -1,
-                        "[ASYNC | SYNC]",
-                        call -> flush(call, 0, call.keyspace().databaseCount()))
-                .with(KeyPositions.NONE)
-                .with(Flag.ALL_KEYS);
-        group.write("swapdb", 3, "index1 index2", DatabaseCommands::swap).with(KeyPositions.NONE);
+        group.read("dbsize", 1, "")
+                .allKeys()
+                .ordinary(FAST)
+                .about(Category.KEYSPACE)
+                .runs(call -> call.reply().integer(call.database().counts().keys()));
+        group.write("flushdb", -1, "[ASYNC | SYNC]")
+                .allKeys()
+                .dangerous()
+                .about(Category.KEYSPACE)
+                .runs(call -> flush(call, call.database().index(), 1));
+        group.write("flushall", -1, "[ASYNC | SYNC]")
+                .allKeys()
+                .dangerous()
+                .about(Category.KEYSPACE)
+                .runs(call -> flush(call, 0, call.keyspace().databaseCount()));
+        group.write("swapdb", 3, "index1 index2")
+                .noKeys()
+                .dangerous(FAST)
+                .about(Category.KEYSPACE)
+                .runs(DatabaseCommands::swap);
     }
 
     private static void scan(Call call) {

@@ -1,8 +1,13 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
@@ -16,26 +21,44 @@ public final class ExpiryCommands {
     private ExpiryCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.GENERIC);
+        Rows group = table.group(Group.GENERIC);
         String conditions = " [NX | XX | GT | LT]";
-        group.write("expire", -3, "key seconds" + conditions, call -> expire(call, TimeForm.EX));
-        group.write(
-                "pexpire", -3, "key milliseconds" + conditions, call -> expire(call, TimeForm.PX));
-        group.write(
-                "expireat",
-                -3,
-                "key unix-time-seconds" + conditions,
-                call -> expire(call, TimeForm.EXAT));
-        group.write(
-                "pexpireat",
-                -3,
-                "key unix-time-milliseconds" + conditions,
-                call -> expire(call, TimeForm.PXAT));
-        group.write("persist", 2, "key", call -> call.reply().integer(persist(call.item(1))));
-        group.read("ttl", 2, "key", call -> report(call, TimeForm.EX));
-        group.read("pttl", 2, "key", call -> report(call, TimeForm.PX));
-        group.read("expiretime", 2, "key", call -> report(call, TimeForm.EXAT));
-        group.read("pexpiretime", 2, "key", call -> report(call, TimeForm.PXAT));
+        group.write("expire", -3, "key seconds" + conditions)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> expire(call, TimeForm.EX));
+        group.write("pexpire", -3, "key milliseconds" + conditions)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> expire(call, TimeForm.PX));
+        group.write("expireat", -3, "key unix-time-seconds" + conditions)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> expire(call, TimeForm.EXAT));
+        group.write("pexpireat", -3, "key unix-time-milliseconds" + conditions)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> expire(call, TimeForm.PXAT));
+        group.write("persist", 2, "key")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(persist(call.item(1))));
+        group.read("ttl", 2, "key")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> report(call, TimeForm.EX));
+        group.read("pttl", 2, "key")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> report(call, TimeForm.PX));
+        group.read("expiretime", 2, "key")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> report(call, TimeForm.EXAT));
+        group.read("pexpiretime", 2, "key")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> report(call, TimeForm.PXAT));
     }
 
     /** Sets the deadline of an existing key. One that is not in the future deletes the key. */

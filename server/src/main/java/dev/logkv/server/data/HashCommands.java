@@ -1,8 +1,15 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.LongDouble;
@@ -16,40 +23,66 @@ public final class HashCommands {
     private HashCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.HASH);
+        Rows group = table.group(Group.HASH);
         String pairs = "key field value [field value ...]";
-        group.read(
-                "hget",
-                3,
-                "key field",
-                call -> call.reply().bulk(hash(call).get(call.argument(2))));
-        group.read("hmget", -3, "key field [field ...]", HashCommands::hmget);
-        group.read("hgetall", 2, "key", HashCommands::hgetall);
-        group.read("hkeys", 2, "key", call -> list(call, MemberTable.Entry::member));
-        group.read("hvals", 2, "key", call -> list(call, MemberTable.Entry::value));
-        group.read("hlen", 2, "key", call -> call.reply().integer(hash(call).size()));
-        group.read(
-                "hexists",
-                3,
-                "key field",
-                call -> call.reply().integer(hash(call).contains(call.argument(2))));
-        group.read("hstrlen", 3, "key field", HashCommands::hstrlen);
-        group.read("hrandfield", -2, "key [count [WITHVALUES]]", HashCommands::hrandfield);
-        group.read(
-                "hscan",
-                -3,
-                MemberCommands.SCAN_SYNTAX,
-                call -> MemberCommands.scan(call, HashCommands::hash, MemberTable.Entry::value));
-        group.grow("hset", -4, pairs, call -> call.reply().integer(setAll(call)));
-        group.grow("hmset", -4, pairs, HashCommands::hmset);
-        group.grow("hsetnx", 4, "key field value", HashCommands::hsetnx);
-        group.grow("hincrby", 4, "key field increment", HashCommands::hincrby);
-        group.grow("hincrbyfloat", 4, "key field increment", HashCommands::hincrbyfloat);
-        group.write(
-                "hdel",
-                -3,
-                "key field [field ...]",
-                call -> MemberCommands.remove(call, hash(call)));
+        group.read("hget", 3, "key field")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> call.reply().bulk(hash(call).get(call.argument(2))));
+        group.read("hmget", -3, "key field [field ...]")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(HashCommands::hmget);
+        group.read("hgetall", 2, "key").key(READ).ordinary().runs(HashCommands::hgetall);
+        group.read("hkeys", 2, "key")
+                .key(READ)
+                .ordinary()
+                .runs(call -> list(call, MemberTable.Entry::member));
+        group.read("hvals", 2, "key")
+                .key(READ)
+                .ordinary()
+                .runs(call -> list(call, MemberTable.Entry::value));
+        group.read("hlen", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(hash(call).size()));
+        group.read("hexists", 3, "key field")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(hash(call).contains(call.argument(2))));
+        group.read("hstrlen", 3, "key field").key(ANY).ordinary(FAST).runs(HashCommands::hstrlen);
+        group.read("hrandfield", -2, "key [count [WITHVALUES]]")
+                .key(READ)
+                .ordinary()
+                .runs(HashCommands::hrandfield);
+        group.read("hscan", -3, MemberCommands.SCAN_SYNTAX)
+                .key(READ)
+                .ordinary()
+                .runs(
+                        call ->
+                                MemberCommands.scan(
+                                        call, HashCommands::hash, MemberTable.Entry::value));
+        group.grow("hset", -4, pairs)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(setAll(call)));
+        group.grow("hmset", -4, pairs).key(WRITE).ordinary(FAST).runs(HashCommands::hmset);
+        group.grow("hsetnx", 4, "key field value")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(HashCommands::hsetnx);
+        group.grow("hincrby", 4, "key field increment")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(HashCommands::hincrby);
+        group.grow("hincrbyfloat", 4, "key field increment")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(HashCommands::hincrbyfloat);
+        group.write("hdel", -3, "key field [field ...]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> MemberCommands.remove(call, hash(call)));
     }
 
     private static void hmget(Call call) {

@@ -1,16 +1,22 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
-import java.util.List;
 import java.util.function.Predicate;
 
 /** The commands on keys of any type. */
@@ -22,31 +28,50 @@ public final class KeyCommands {
     private KeyCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.GENERIC);
-        for (String name : List.of("del", "unlink")) {
-            group.write(name, -2, "key [key ...]", call -> countKeys(call, KeyCommands::delete))
-                    .with(KeyPositions.ALL);
-        }
-        for (String name : List.of("exists", "touch")) {
-            group.read(name, -2, "key [key ...]", call -> countKeys(call, Item::exists))
-                    .with(KeyPositions.ALL);
-        }
-        group.read("type", 2, "key", call -> call.reply().status(call.item(1).type().label()));
+        Rows group = table.group(Group.GENERIC);
+        String keys = "key [key ...]";
+        group.write("del", -2, keys)
+                .keys(KeyPositions.ALL, WRITE)
+                .ordinary()
+                .runs(call -> countKeys(call, KeyCommands::delete));
+        group.write("unlink", -2, keys)
+                .keys(KeyPositions.ALL, WRITE)
+                .ordinary(FAST)
+                .runs(call -> countKeys(call, KeyCommands::delete));
+        group.read("exists", -2, keys)
+                .keys(KeyPositions.ALL, ANY)
+                .ordinary(FAST)
+                .runs(call -> countKeys(call, Item::exists));
+        group.read("touch", -2, keys)
+                .keys(KeyPositions.ALL, ANY)
+                .ordinary(FAST)
+                .runs(call -> countKeys(call, Item::exists));
+        group.read("type", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().status(call.item(1).type().label()));
         // These grow because the new name can be as long as a value.
-        group.grow("rename", 3, "key newkey", KeyCommands::rename).with(KeyPositions.FIRST_TWO);
-        group.grow("renamenx", 3, "key newkey", call -> call.reply().integer(rename(call, false)))
-                .with(KeyPositions.FIRST_TWO);
-        group.grow(
-                        "copy",
-                        -3,
-                        "source destination [DB destination-db] [REPLACE]",
-                        KeyCommands::copy)
-                .with(KeyPositions.FIRST_TWO);
-        group.grow("move", 3, "key db", KeyCommands::move);
-        group.read("object|encoding", 3, "key", KeyCommands::encoding)
-                .with(KeyPositions.range(2, 2, 1));
-        group.read("object|refcount", 3, "key", KeyCommands::refcount)
-                .with(KeyPositions.range(2, 2, 1));
+        group.grow("rename", 3, "key newkey")
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary()
+                .runs(KeyCommands::rename);
+        group.grow("renamenx", 3, "key newkey")
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(rename(call, false)));
+        group.grow("copy", -3, "source destination [DB destination-db] [REPLACE]")
+                .keys(KeyPositions.FIRST_TWO, READ, WRITE)
+                .ordinary()
+                .runs(KeyCommands::copy);
+        group.grow("move", 3, "key db").key(READ_WRITE).ordinary(FAST).runs(KeyCommands::move);
+        group.read("object|encoding", 3, "key")
+                .keys(KeyPositions.SECOND, ANY)
+                .ordinary()
+                .runs(KeyCommands::encoding);
+        group.read("object|refcount", 3, "key")
+                .keys(KeyPositions.SECOND, ANY)
+                .ordinary()
+                .runs(KeyCommands::refcount);
     }
 
     /** Deletes a key and reports the event. Returns whether the key existed. */

@@ -1,8 +1,14 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Type;
@@ -18,19 +24,24 @@ public final class ListCommands {
     private ListCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.LIST);
-        group.read("llen", 2, "key", call -> call.reply().integer(call.item(1, Type.LIST).size()));
-        group.read("lindex", 3, "key index", ListCommands::lindex);
-        group.read("lrange", 4, "key start stop", ListCommands::lrange);
-        group.read(
-                "lpos",
-                -3,
-                "key element [RANK rank] [COUNT num-matches] [MAXLEN len]",
-                ListCommands::lpos);
-        group.grow("lset", 4, "key index element", ListCommands::lset);
-        group.grow("linsert", 5, "key <BEFORE | AFTER> pivot element", ListCommands::linsert);
-        group.write("lrem", 4, "key count element", ListCommands::lrem);
-        group.write("ltrim", 4, "key start stop", ListCommands::ltrim);
+        Rows group = table.group(Group.LIST);
+        group.read("llen", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(call.item(1, Type.LIST).size()));
+        group.read("lindex", 3, "key index").key(READ).ordinary().runs(ListCommands::lindex);
+        group.read("lrange", 4, "key start stop").key(READ).ordinary().runs(ListCommands::lrange);
+        group.read("lpos", -3, "key element [RANK rank] [COUNT num-matches] [MAXLEN len]")
+                .key(READ)
+                .ordinary()
+                .runs(ListCommands::lpos);
+        group.grow("lset", 4, "key index element").key(WRITE).ordinary().runs(ListCommands::lset);
+        group.grow("linsert", 5, "key <BEFORE | AFTER> pivot element")
+                .key(WRITE)
+                .ordinary()
+                .runs(ListCommands::linsert);
+        group.write("lrem", 4, "key count element").key(WRITE).ordinary().runs(ListCommands::lrem);
+        group.write("ltrim", 4, "key start stop").key(WRITE).ordinary().runs(ListCommands::ltrim);
     }
 
     private static void lindex(Call call) {

@@ -1,9 +1,12 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Permission.ANY;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.HashValue;
@@ -26,9 +29,11 @@ public final class MemoryCommand {
     private MemoryCommand() {}
 
     public static void declare(CommandTable table) {
-        table.group(Group.SERVER)
-                .read("memory|usage", -3, "key [SAMPLES count]", MemoryCommand::usage)
-                .with(KeyPositions.range(2, 2, 1));
+        Rows group = table.group(Group.SERVER);
+        group.read("memory|usage", -3, "key [SAMPLES count]")
+                .keys(KeyPositions.SECOND, ANY)
+                .ordinary()
+                .runs(MemoryCommand::usage);
     }
 
     private static void usage(Call call) {

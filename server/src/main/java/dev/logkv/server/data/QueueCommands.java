@@ -1,5 +1,10 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.BLOCKING;
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.NOT_IN_SCRIPTS;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
 import static dev.logkv.server.type.ListEnd.LEFT;
 import static dev.logkv.server.type.ListEnd.RIGHT;
 
@@ -8,6 +13,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
@@ -28,35 +34,63 @@ public final class QueueCommands {
     private QueueCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.LIST);
-        KeyPositions allButLast = KeyPositions.range(1, -2, 1);
-        group.grow("lpush", -3, PUSH, call -> push(call, LEFT, true));
-        group.grow("rpush", -3, PUSH, call -> push(call, RIGHT, true));
-        group.grow("lpushx", -3, PUSH, call -> push(call, LEFT, false));
-        group.grow("rpushx", -3, PUSH, call -> push(call, RIGHT, false));
-        group.write("lpop", -2, "key [count]", call -> pop(call, LEFT));
-        group.write("rpop", -2, "key [count]", call -> pop(call, RIGHT));
-        group.write("blpop", -3, BLOCKING_POP, call -> blockingPop(call, LEFT))
-                .with(allButLast)
-                .with(Flag.BLOCKING);
-        group.write("brpop", -3, BLOCKING_POP, call -> blockingPop(call, RIGHT))
-                .with(allButLast)
-                .with(Flag.BLOCKING);
-        group.write("lmpop", -4, MULTI_POP, QueueCommands::multiPop)
-                .with(KeyPositions.NONE.andCounted(1));
-        group.write("blmpop", -5, "timeout " + MULTI_POP, QueueCommands::multiPop)
-                .with(KeyPositions.NONE.andCounted(2))
-                .with(Flag.BLOCKING);
-        group.grow("lmove", 5, MOVE, call -> move(call, end(call, 3), end(call, 4)))
-                .with(KeyPositions.FIRST_TWO);
-        group.grow("blmove", 6, MOVE + " timeout", call -> move(call, end(call, 3), end(call, 4)))
-                .with(KeyPositions.FIRST_TWO)
-                .with(Flag.BLOCKING);
-        group.grow("rpoplpush", 3, "source destination", call -> move(call, RIGHT, LEFT))
-                .with(KeyPositions.FIRST_TWO);
-        group.grow("brpoplpush", 4, "source destination timeout", call -> move(call, RIGHT, LEFT))
-                .with(KeyPositions.FIRST_TWO)
-                .with(Flag.BLOCKING);
+        Rows group = table.group(Group.LIST);
+        group.grow("lpush", -3, PUSH)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> push(call, LEFT, true));
+        group.grow("rpush", -3, PUSH)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> push(call, RIGHT, true));
+        group.grow("lpushx", -3, PUSH)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> push(call, LEFT, false));
+        group.grow("rpushx", -3, PUSH)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> push(call, RIGHT, false));
+        group.write("lpop", -2, "key [count]")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> pop(call, LEFT));
+        group.write("rpop", -2, "key [count]")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> pop(call, RIGHT));
+        group.write("blpop", -3, BLOCKING_POP)
+                .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
+                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .runs(call -> blockingPop(call, LEFT));
+        group.write("brpop", -3, BLOCKING_POP)
+                .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
+                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .runs(call -> blockingPop(call, RIGHT));
+        group.write("lmpop", -4, MULTI_POP)
+                .keys(KeyPositions.counted(1), READ_WRITE)
+                .ordinary()
+                .runs(QueueCommands::multiPop);
+        group.write("blmpop", -5, "timeout " + MULTI_POP)
+                .keys(KeyPositions.counted(2), READ_WRITE)
+                .ordinary(BLOCKING)
+                .runs(QueueCommands::multiPop);
+        group.grow("lmove", 5, MOVE)
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary()
+                .runs(call -> move(call, end(call, 3), end(call, 4)));
+        group.grow("blmove", 6, MOVE + " timeout")
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .runs(call -> move(call, end(call, 3), end(call, 4)));
+        group.grow("rpoplpush", 3, "source destination")
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary()
+                .runs(call -> move(call, RIGHT, LEFT));
+        group.grow("brpoplpush", 4, "source destination timeout")
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .runs(call -> move(call, RIGHT, LEFT));
     }
 
     private static void push(Call call, ListEnd end, boolean creates) {

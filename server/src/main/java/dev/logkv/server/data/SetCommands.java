@@ -1,9 +1,16 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.MemberTable;
@@ -24,50 +31,83 @@ public final class SetCommands {
     private SetCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.SET);
+        Rows group = table.group(Group.SET);
+        String keys = "key [key ...]";
         String members = "key member [member ...]";
-        group.read("smembers", 2, "key", call -> replyAll(call, set(call)));
-        group.read("scard", 2, "key", call -> call.reply().integer(set(call).size()));
-        group.read(
-                "sismember",
-                3,
-                "key member",
-                call -> call.reply().integer(set(call).contains(call.argument(2))));
-        group.read("smismember", -3, members, SetCommands::smismember);
-        group.read(
-                "srandmember",
-                -2,
-                "key [count]",
-                call -> RandomMembers.run(call, SetCommands::set));
-        group.read(
-                "sscan",
-                -3,
-                MemberCommands.SCAN_SYNTAX,
-                call -> MemberCommands.scan(call, SetCommands::set, null));
-        group.grow("sadd", -3, members, SetCommands::sadd);
-        group.write("srem", -3, members, call -> MemberCommands.remove(call, set(call)));
-        group.write("spop", -2, "key [count]", SetCommands::spop);
-        group.grow("smove", 4, "source destination member", SetCommands::smove)
-                .with(KeyPositions.FIRST_TWO);
-        declare(group, "sunion", SetAlgebra::union);
-        declare(
-                group,
-                "sdiff",
-                (_, inputs, visitor) ->
-                        SetAlgebra.difference(inputs, entry -> visitor.accept(entry.member())));
-        declare(
-                group,
-                "sinter",
-                (_, inputs, visitor) -> SetAlgebra.intersection(inputs, Long.MAX_VALUE, visitor));
-        group.read("sintercard", -3, "numkeys key [key ...] [LIMIT limit]", SetCommands::sintercard)
-                .with(KeyPositions.NONE.andCounted(1));
+        group.read("smembers", 2, "key")
+                .key(READ)
+                .ordinary()
+                .runs(call -> replyAll(call, set(call)));
+        group.read("scard", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(set(call).size()));
+        group.read("sismember", 3, "key member")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(set(call).contains(call.argument(2))));
+        group.read("smismember", -3, members)
+                .key(READ)
+                .ordinary(FAST)
+                .runs(SetCommands::smismember);
+        group.read("srandmember", -2, "key [count]")
+                .key(READ)
+                .ordinary()
+                .runs(call -> RandomMembers.run(call, SetCommands::set));
+        group.read("sscan", -3, MemberCommands.SCAN_SYNTAX)
+                .key(READ)
+                .ordinary()
+                .runs(call -> MemberCommands.scan(call, SetCommands::set, null));
+        group.grow("sadd", -3, members).key(WRITE).ordinary(FAST).runs(SetCommands::sadd);
+        group.write("srem", -3, members)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> MemberCommands.remove(call, set(call)));
+        group.write("spop", -2, "key [count]")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(SetCommands::spop);
+        group.grow("smove", 4, "source destination member")
+                .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
+                .ordinary(FAST)
+                .runs(SetCommands::smove);
+        group.read("sunion", -2, keys)
+                .keys(KeyPositions.ALL, READ)
+                .ordinary()
+                .runs(call -> reply(call, SetAlgebra::union));
+        group.grow("sunionstore", -3, "destination " + keys)
+                .keys(KeyPositions.ALL, WRITE, READ)
+                .ordinary()
+                .runs(call -> store(call, SetAlgebra::union));
+        group.read("sdiff", -2, keys)
+                .keys(KeyPositions.ALL, READ)
+                .ordinary()
+                .runs(call -> reply(call, SetCommands::difference));
+        group.grow("sdiffstore", -3, "destination " + keys)
+                .keys(KeyPositions.ALL, WRITE, READ)
+                .ordinary()
+                .runs(call -> store(call, SetCommands::difference));
+        group.read("sinter", -2, keys)
+                .keys(KeyPositions.ALL, READ)
+                .ordinary()
+                .runs(call -> reply(call, SetCommands::intersection));
+        group.grow("sinterstore", -3, "destination " + keys)
+                .keys(KeyPositions.ALL, WRITE, READ)
+                .ordinary()
+                .runs(call -> store(call, SetCommands::intersection));
+        group.read("sintercard", -3, "numkeys key [key ...] [LIMIT limit]")
+                .keys(KeyPositions.counted(1), READ)
+                .ordinary()
+                .runs(SetCommands::sintercard);
     }
 
-    private static void declare(CommandTable.Declarations group, String name, Operation operation) {
-        group.read(name, -2, "key [key ...]", call -> reply(call, operation))
-                .with(KeyPositions.ALL);
-        group.grow(name + "store", -3, "destination key [key ...]", call -> store(call, operation))
-                .with(KeyPositions.ALL);
+    private static void difference(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+        SetAlgebra.difference(inputs, entry -> visitor.accept(entry.member()));
+    }
+
+    private static void intersection(
+            Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+        SetAlgebra.intersection(inputs, Long.MAX_VALUE, visitor);
     }
 
     private static void smismember(Call call) {

@@ -1,10 +1,15 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
@@ -62,10 +67,17 @@ public final class SortCommand {
     }
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.GENERIC);
-        group.grow("sort", -2, SYNTAX + " [STORE destination]", call -> new SortCommand(call).run())
-                .with(KeyPositions.FIRST.andOption(SortCommand::destinationIndex));
-        group.read("sort_ro", -2, SYNTAX, call -> new SortCommand(call).run());
+        Rows group = table.group(Group.GENERIC);
+        group.grow("sort", -2, SYNTAX + " [STORE destination]")
+                .keys(KeyPositions.FIRST.andOption(SortCommand::destinationIndex), READ, WRITE)
+                .dangerous()
+                .about(Category.SET, Category.SORTEDSET, Category.LIST)
+                .runs(call -> new SortCommand(call).run());
+        group.read("sort_ro", -2, SYNTAX)
+                .key(READ)
+                .dangerous()
+                .about(Category.SET, Category.SORTEDSET, Category.LIST)
+                .runs(call -> new SortCommand(call).run());
     }
 
     /** Returns the position of the last {@code STORE} key in any request, or 0. */

@@ -1,8 +1,11 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
-import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
@@ -15,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 
@@ -71,34 +73,41 @@ final class SortedSetAlgebra {
         }
     }
 
-    static void declare(CommandTable.Declarations group) {
+    static void declare(Rows group) {
         String keys = "numkeys key [key ...]";
         String weights = " [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX>]";
-        KeyPositions counted = KeyPositions.NONE.andCounted(1);
-        for (Operation operation : Operation.values()) {
-            String name = "z" + operation.name().toLowerCase(Locale.ROOT);
-            String syntax = operation == Operation.DIFF ? keys : keys + weights;
-            group.read(
-                            name,
-                            -3,
-                            syntax + " [WITHSCORES]",
-                            call -> new SortedSetAlgebra(call, operation, Output.REPLY).reply())
-                    .with(counted);
-            group.grow(
-                            name + "store",
-                            -4,
-                            "destination " + syntax,
-                            call -> new SortedSetAlgebra(call, operation, Output.STORE).store())
-                    .with(KeyPositions.FIRST.andCounted(2));
-        }
-        group.read(
-                        "zintercard",
-                        -3,
-                        keys + " [LIMIT limit]",
+        KeyPositions counted = KeyPositions.counted(1);
+        group.read("zunion", -3, keys + weights + " [WITHSCORES]")
+                .keys(counted, READ)
+                .ordinary()
+                .runs(call -> new SortedSetAlgebra(call, Operation.UNION, Output.REPLY).reply());
+        group.grow("zunionstore", -4, "destination " + keys + weights)
+                .keys(KeyPositions.FIRST.andCounted(2), WRITE, READ)
+                .ordinary()
+                .runs(call -> new SortedSetAlgebra(call, Operation.UNION, Output.STORE).store());
+        group.read("zinter", -3, keys + weights + " [WITHSCORES]")
+                .keys(counted, READ)
+                .ordinary()
+                .runs(call -> new SortedSetAlgebra(call, Operation.INTER, Output.REPLY).reply());
+        group.grow("zinterstore", -4, "destination " + keys + weights)
+                .keys(KeyPositions.FIRST.andCounted(2), WRITE, READ)
+                .ordinary()
+                .runs(call -> new SortedSetAlgebra(call, Operation.INTER, Output.STORE).store());
+        group.read("zdiff", -3, keys + " [WITHSCORES]")
+                .keys(counted, READ)
+                .ordinary()
+                .runs(call -> new SortedSetAlgebra(call, Operation.DIFF, Output.REPLY).reply());
+        group.grow("zdiffstore", -4, "destination " + keys)
+                .keys(KeyPositions.FIRST.andCounted(2), WRITE, READ)
+                .ordinary()
+                .runs(call -> new SortedSetAlgebra(call, Operation.DIFF, Output.STORE).store());
+        group.read("zintercard", -3, keys + " [LIMIT limit]")
+                .keys(counted, READ)
+                .ordinary()
+                .runs(
                         call ->
                                 new SortedSetAlgebra(call, Operation.INTER, Output.CARDINALITY)
-                                        .count())
-                .with(counted);
+                                        .count());
     }
 
     private void reply() {

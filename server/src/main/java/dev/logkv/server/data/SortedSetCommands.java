@@ -1,8 +1,15 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
@@ -34,27 +41,51 @@ public final class SortedSetCommands {
     private SortedSetCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.SORTED_SET);
+        Rows group = table.group(Group.SORTED_SET);
         String members = "key member [member ...]";
         group.grow(
-                "zadd",
-                -4,
-                "key [NX | XX] [GT | LT] [CH] [INCR] score member [score member ...]",
-                call -> zadd(call, EnumSet.noneOf(Option.class)));
-        group.grow(
-                "zincrby", 4, "key increment member", call -> zadd(call, EnumSet.of(Option.INCR)));
-        group.write("zrem", -3, members, call -> MemberCommands.remove(call, sortedSet(call)));
-        group.read("zcard", 2, "key", call -> call.reply().integer(sortedSet(call).size()));
-        group.read(
-                "zscore",
-                3,
-                "key member",
-                call -> replyScore(call, sortedSet(call).score(call.argument(2))));
-        group.read("zmscore", -3, members, SortedSetCommands::zmscore);
-        group.read("zrank", 3, "key member", call -> zrank(call, false));
-        group.read("zrevrank", 3, "key member", call -> zrank(call, true));
-        group.read("zrandmember", -2, "key [count [WITHSCORES]]", SortedSetCommands::zrandmember);
-        group.read("zscan", -3, MemberCommands.SCAN_SYNTAX, SortedSetCommands::zscan);
+                        "zadd",
+                        -4,
+                        "key [NX | XX] [GT | LT] [CH] [INCR] score member [score member ...]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> zadd(call, EnumSet.noneOf(Option.class)));
+        group.grow("zincrby", 4, "key increment member")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> zadd(call, EnumSet.of(Option.INCR)));
+        group.write("zrem", -3, members)
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> MemberCommands.remove(call, sortedSet(call)));
+        group.read("zcard", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(sortedSet(call).size()));
+        group.read("zscore", 3, "key member")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> replyScore(call, sortedSet(call).score(call.argument(2))));
+        group.read("zmscore", -3, members)
+                .key(READ)
+                .ordinary(FAST)
+                .runs(SortedSetCommands::zmscore);
+        group.read("zrank", 3, "key member")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> zrank(call, false));
+        group.read("zrevrank", 3, "key member")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> zrank(call, true));
+        group.read("zrandmember", -2, "key [count [WITHSCORES]]")
+                .key(READ)
+                .ordinary()
+                .runs(SortedSetCommands::zrandmember);
+        group.read("zscan", -3, MemberCommands.SCAN_SYNTAX)
+                .key(READ)
+                .ordinary()
+                .runs(SortedSetCommands::zscan);
         SortedSetRanges.declare(group);
         SortedSetPops.declare(group);
         SortedSetAlgebra.declare(group);

@@ -1,9 +1,13 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.BLOCKING;
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.NOT_IN_SCRIPTS;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+
 import dev.logkv.server.command.Call;
-import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
@@ -18,19 +22,31 @@ final class SortedSetPops {
 
     private SortedSetPops() {}
 
-    static void declare(CommandTable.Declarations group) {
-        for (boolean highest : new boolean[] {false, true}) {
-            String name = event(highest);
-            group.write(name, -2, "key [count]", call -> zpop(call, highest));
-            group.write("b" + name, -3, "key [key ...] timeout", call -> bzpop(call, highest))
-                    .with(KeyPositions.range(1, -2, 1))
-                    .with(Flag.BLOCKING);
-        }
-        group.write("zmpop", -4, MULTI_SYNTAX, SortedSetPops::zmpop)
-                .with(KeyPositions.NONE.andCounted(1));
-        group.write("bzmpop", -5, "timeout " + MULTI_SYNTAX, SortedSetPops::zmpop)
-                .with(KeyPositions.NONE.andCounted(2))
-                .with(Flag.BLOCKING);
+    static void declare(Rows group) {
+        group.write("zpopmin", -2, "key [count]")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> zpop(call, false));
+        group.write("bzpopmin", -3, "key [key ...] timeout")
+                .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
+                .ordinary(FAST, BLOCKING, NOT_IN_SCRIPTS)
+                .runs(call -> bzpop(call, false));
+        group.write("zpopmax", -2, "key [count]")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> zpop(call, true));
+        group.write("bzpopmax", -3, "key [key ...] timeout")
+                .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
+                .ordinary(FAST, BLOCKING, NOT_IN_SCRIPTS)
+                .runs(call -> bzpop(call, true));
+        group.write("zmpop", -4, MULTI_SYNTAX)
+                .keys(KeyPositions.counted(1), READ_WRITE)
+                .ordinary()
+                .runs(SortedSetPops::zmpop);
+        group.write("bzmpop", -5, "timeout " + MULTI_SYNTAX)
+                .keys(KeyPositions.counted(2), READ_WRITE)
+                .ordinary(BLOCKING)
+                .runs(SortedSetPops::zmpop);
     }
 
     private static void zpop(Call call, boolean highest) {

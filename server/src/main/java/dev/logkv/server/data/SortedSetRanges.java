@@ -1,8 +1,12 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
-import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.Bound;
@@ -20,42 +24,56 @@ final class SortedSetRanges {
 
     private SortedSetRanges() {}
 
-    static void declare(CommandTable.Declarations group) {
+    static void declare(Rows group) {
         String general = " start stop [BYSCORE | BYLEX] [REV]" + LIMIT;
-        group.read(
-                "zrange", -4, "key" + general + " [WITHSCORES]", call -> reply(call, null, false));
-        group.read(
-                "zrevrange",
-                -4,
-                "key start stop [WITHSCORES]",
-                call -> reply(call, RangeKind.RANK, true));
-        group.read(
-                "zrangebyscore",
-                -4,
-                "key min max [WITHSCORES]" + LIMIT,
-                call -> reply(call, RangeKind.SCORE, false));
-        group.read(
-                "zrevrangebyscore",
-                -4,
-                "key max min [WITHSCORES]" + LIMIT,
-                call -> reply(call, RangeKind.SCORE, true));
-        group.read(
-                "zrangebylex",
-                -4,
-                "key min max" + LIMIT,
-                call -> reply(call, RangeKind.LEX, false));
-        group.read(
-                "zrevrangebylex",
-                -4,
-                "key max min" + LIMIT,
-                call -> reply(call, RangeKind.LEX, true));
-        group.grow("zrangestore", -5, "destination source" + general, SortedSetRanges::store)
-                .with(KeyPositions.FIRST_TWO);
-        group.read("zcount", 4, "key min max", call -> count(call, RangeKind.SCORE));
-        group.read("zlexcount", 4, "key min max", call -> count(call, RangeKind.LEX));
-        group.write("zremrangebyrank", 4, "key start stop", call -> remove(call, RangeKind.RANK));
-        group.write("zremrangebyscore", 4, "key min max", call -> remove(call, RangeKind.SCORE));
-        group.write("zremrangebylex", 4, "key min max", call -> remove(call, RangeKind.LEX));
+        group.read("zrange", -4, "key" + general + " [WITHSCORES]")
+                .key(READ)
+                .ordinary()
+                .runs(call -> reply(call, null, false));
+        group.read("zrevrange", -4, "key start stop [WITHSCORES]")
+                .key(READ)
+                .ordinary()
+                .runs(call -> reply(call, RangeKind.RANK, true));
+        group.read("zrangebyscore", -4, "key min max [WITHSCORES]" + LIMIT)
+                .key(READ)
+                .ordinary()
+                .runs(call -> reply(call, RangeKind.SCORE, false));
+        group.read("zrevrangebyscore", -4, "key max min [WITHSCORES]" + LIMIT)
+                .key(READ)
+                .ordinary()
+                .runs(call -> reply(call, RangeKind.SCORE, true));
+        group.read("zrangebylex", -4, "key min max" + LIMIT)
+                .key(READ)
+                .ordinary()
+                .runs(call -> reply(call, RangeKind.LEX, false));
+        group.read("zrevrangebylex", -4, "key max min" + LIMIT)
+                .key(READ)
+                .ordinary()
+                .runs(call -> reply(call, RangeKind.LEX, true));
+        group.grow("zrangestore", -5, "destination source" + general)
+                .keys(KeyPositions.FIRST_TWO, WRITE, READ)
+                .ordinary()
+                .runs(SortedSetRanges::store);
+        group.read("zcount", 4, "key min max")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> count(call, RangeKind.SCORE));
+        group.read("zlexcount", 4, "key min max")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> count(call, RangeKind.LEX));
+        group.write("zremrangebyrank", 4, "key start stop")
+                .key(WRITE)
+                .ordinary()
+                .runs(call -> remove(call, RangeKind.RANK));
+        group.write("zremrangebyscore", 4, "key min max")
+                .key(WRITE)
+                .ordinary()
+                .runs(call -> remove(call, RangeKind.SCORE));
+        group.write("zremrangebylex", 4, "key min max")
+                .key(WRITE)
+                .ordinary()
+                .runs(call -> remove(call, RangeKind.LEX));
     }
 
     private static void reply(Call call, @Nullable RangeKind kind, boolean reversed) {

@@ -1,8 +1,12 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -51,19 +55,20 @@ public final class StreamClaims {
     }
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.STREAM);
+        Rows group = table.group(Group.STREAM);
         String claimant = "key group consumer min-idle-time ";
         group.write(
-                "xclaim",
-                -6,
-                claimant
-                        + "id [id ...] [IDLE ms] [TIME unix-time-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID lastid]",
-                call -> new StreamClaims(call).claimListed());
-        group.write(
-                "xautoclaim",
-                -6,
-                claimant + "start [COUNT count] [JUSTID]",
-                call -> new StreamClaims(call).claimIdle());
+                        "xclaim",
+                        -6,
+                        claimant
+                                + "id [id ...] [IDLE ms] [TIME unix-time-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID lastid]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> new StreamClaims(call).claimListed());
+        group.write("xautoclaim", -6, claimant + "start [COUNT count] [JUSTID]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> new StreamClaims(call).claimIdle());
     }
 
     private void claimListed() {

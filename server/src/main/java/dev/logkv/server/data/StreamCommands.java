@@ -1,8 +1,14 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -18,25 +24,43 @@ public final class StreamCommands {
     private StreamCommands() {}
 
     public static void declare(CommandTable table, StreamNodeLimits limits) {
-        CommandTable.Declarations group = table.group(Group.STREAM);
+        Rows group = table.group(Group.STREAM);
         group.grow(
-                "xadd",
-                -5,
-                "key [NOMKSTREAM] ["
-                        + TrimOptions.SYNTAX
-                        + "] <* | id> field value [field value ...]",
-                call -> add(call, limits));
-        group.read(
-                "xlen", 2, "key", call -> call.reply().integer(call.item(1, Type.STREAM).size()));
-        group.read("xrange", -4, "key start end [COUNT count]", call -> range(call, false));
-        group.read("xrevrange", -4, "key end start [COUNT count]", call -> range(call, true));
-        group.write("xdel", -3, "key id [id ...]", StreamCommands::delete);
-        group.write("xtrim", -4, "key " + TrimOptions.SYNTAX, call -> trim(call, limits));
+                        "xadd",
+                        -5,
+                        "key [NOMKSTREAM] ["
+                                + TrimOptions.SYNTAX
+                                + "] <* | id> field value [field value ...]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> add(call, limits));
+        group.read("xlen", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(call.item(1, Type.STREAM).size()));
+        group.read("xrange", -4, "key start end [COUNT count]")
+                .key(READ)
+                .ordinary()
+                .runs(call -> range(call, false));
+        group.read("xrevrange", -4, "key end start [COUNT count]")
+                .key(READ)
+                .ordinary()
+                .runs(call -> range(call, true));
+        group.write("xdel", -3, "key id [id ...]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(StreamCommands::delete);
+        group.write("xtrim", -4, "key " + TrimOptions.SYNTAX)
+                .key(WRITE)
+                .ordinary()
+                .runs(call -> trim(call, limits));
         group.write(
-                "xsetid",
-                -3,
-                "key last-id [ENTRIESADDED entries-added] [MAXDELETEDID max-deleted-id]",
-                StreamCommands::setId);
+                        "xsetid",
+                        -3,
+                        "key last-id [ENTRIESADDED entries-added] [MAXDELETEDID max-deleted-id]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(StreamCommands::setId);
     }
 
     /** Writes an array of up to a positive number of the entries in inclusive bounds. */

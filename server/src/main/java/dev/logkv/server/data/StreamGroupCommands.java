@@ -1,16 +1,18 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.StreamConsumers;
 import dev.logkv.server.type.StreamGroup;
 import dev.logkv.server.type.StreamId;
 import dev.logkv.server.type.StreamValue;
-import java.util.List;
 
 /**
  * {@code XGROUP}. As in Redis, a change to a group is not one to its key for {@code WATCH} and
@@ -26,33 +28,30 @@ public final class StreamGroupCommands {
     private StreamGroupCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.STREAM);
+        Rows group = table.group(Group.STREAM);
         String position = "key group <id | $> ";
         String entriesRead = "[ENTRIESREAD entries-read]";
         String consumer = "key group consumer";
-        List.of(
-                        group.grow(
-                                "xgroup|create",
-                                -5,
-                                position + "[MKSTREAM] " + entriesRead,
-                                StreamGroupCommands::create),
-                        group.write(
-                                "xgroup|setid",
-                                -5,
-                                position + entriesRead,
-                                StreamGroupCommands::setId),
-                        group.write("xgroup|destroy", 4, "key group", StreamGroupCommands::destroy),
-                        group.grow(
-                                "xgroup|createconsumer",
-                                5,
-                                consumer,
-                                StreamGroupCommands::createConsumer),
-                        group.write(
-                                "xgroup|delconsumer",
-                                5,
-                                consumer,
-                                StreamGroupCommands::deleteConsumer))
-                .forEach(command -> command.with(KeyPositions.range(KEY, KEY, 1)));
+        group.grow("xgroup|create", -5, position + "[MKSTREAM] " + entriesRead)
+                .keys(KeyPositions.SECOND, WRITE)
+                .ordinary()
+                .runs(StreamGroupCommands::create);
+        group.write("xgroup|setid", -5, position + entriesRead)
+                .keys(KeyPositions.SECOND, WRITE)
+                .ordinary()
+                .runs(StreamGroupCommands::setId);
+        group.write("xgroup|destroy", 4, "key group")
+                .keys(KeyPositions.SECOND, WRITE)
+                .ordinary()
+                .runs(StreamGroupCommands::destroy);
+        group.grow("xgroup|createconsumer", 5, consumer)
+                .keys(KeyPositions.SECOND, WRITE)
+                .ordinary()
+                .runs(StreamGroupCommands::createConsumer);
+        group.write("xgroup|delconsumer", 5, consumer)
+                .keys(KeyPositions.SECOND, WRITE)
+                .ordinary()
+                .runs(StreamGroupCommands::deleteConsumer);
     }
 
     private static void create(Call call) {

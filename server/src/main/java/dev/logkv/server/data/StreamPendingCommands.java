@@ -1,8 +1,13 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -19,19 +24,22 @@ public final class StreamPendingCommands {
     private StreamPendingCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.STREAM);
-        group.write("xack", -4, "key group id [id ...]", StreamPendingCommands::acknowledge);
-        group.read(
-                "xpending",
-                -3,
-                "key group [[IDLE min-idle-time] start end count [consumer]]",
-                call -> {
-                    if (call.count() == 3) {
-                        summarize(call);
-                    } else {
-                        list(call);
-                    }
-                });
+        Rows group = table.group(Group.STREAM);
+        group.write("xack", -4, "key group id [id ...]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(StreamPendingCommands::acknowledge);
+        group.read("xpending", -3, "key group [[IDLE min-idle-time] start end count [consumer]]")
+                .key(READ)
+                .ordinary()
+                .runs(
+                        call -> {
+                            if (call.count() == 3) {
+                                summarize(call);
+                            } else {
+                                list(call);
+                            }
+                        });
     }
 
     private static void acknowledge(Call call) {

@@ -1,11 +1,12 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Permission.READ;
+
 import dev.logkv.server.command.Call;
-import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.command.Wait;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
@@ -55,27 +56,24 @@ public final class StreamReads {
     }
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.STREAM);
+        Rows group = table.group(Group.STREAM);
         KeyPositions keys = KeyPositions.NONE.andSearched(ReadOptions::keysOf);
-        group.read("xread", -4, OPTIONS + STREAMS, call -> new StreamReads(call, false).run())
-                .with(keys)
-                .with(Flag.BLOCKING);
+        group.read("xread", -4, OPTIONS + STREAMS)
+                .keys(keys, READ)
+                .ordinary()
+                .blocksIf(StreamReads::hasBlockOption)
+                .runs(call -> new StreamReads(call, false).run());
         // Consumers must be able to drain a stream on a full disk, although this records
         // deliveries.
-        group.write(
-                        "xreadgroup",
-                        -7,
-                        "GROUP group consumer " + OPTIONS + "[NOACK] " + STREAMS,
-                        call -> new StreamReads(call, true).run())
-                .with(keys)
-                .with(Flag.BLOCKING);
+        group.write("xreadgroup", -7, "GROUP group consumer " + OPTIONS + "[NOACK] " + STREAMS)
+                .keys(keys, READ)
+                .ordinary()
+                .blocksIf(StreamReads::hasBlockOption)
+                .runs(call -> new StreamReads(call, true).run());
     }
 
-    /** Returns whether a request is a read of streams with the option {@code BLOCK}. */
-    public static boolean asksToBlock(Command command, byte[][] request) {
-        return command.group() == Group.STREAM
-                && command.has(Flag.BLOCKING)
-                && ReadOptions.indexOf(request, "BLOCK") > 0;
+    private static boolean hasBlockOption(byte[][] request) {
+        return ReadOptions.indexOf(request, "BLOCK") > 0;
     }
 
     private void run() {

@@ -1,9 +1,12 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Permission.READ;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.type.PendingEntries;
@@ -12,7 +15,6 @@ import dev.logkv.server.type.StreamConsumers;
 import dev.logkv.server.type.StreamGroup;
 import dev.logkv.server.type.StreamId;
 import dev.logkv.server.type.StreamValue;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,21 +38,19 @@ public final class StreamReports {
     }
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.STREAM);
-        List.of(
-                        group.read(
-                                "xinfo|stream",
-                                -3,
-                                "key [FULL [COUNT count]]",
-                                call -> new StreamReports(call).stream()),
-                        group.read(
-                                "xinfo|groups", 3, "key", call -> new StreamReports(call).groups()),
-                        group.read(
-                                "xinfo|consumers",
-                                4,
-                                "key group",
-                                call -> new StreamReports(call).consumers()))
-                .forEach(command -> command.with(KeyPositions.range(KEY, KEY, 1)));
+        Rows group = table.group(Group.STREAM);
+        group.read("xinfo|stream", -3, "key [FULL [COUNT count]]")
+                .keys(KeyPositions.SECOND, READ)
+                .ordinary()
+                .runs(call -> new StreamReports(call).stream());
+        group.read("xinfo|groups", 3, "key")
+                .keys(KeyPositions.SECOND, READ)
+                .ordinary()
+                .runs(call -> new StreamReports(call).groups());
+        group.read("xinfo|consumers", 4, "key group")
+                .keys(KeyPositions.SECOND, READ)
+                .ordinary()
+                .runs(call -> new StreamReports(call).consumers());
     }
 
     private void stream() {

@@ -1,14 +1,23 @@
 package dev.logkv.server.data;
 
+import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Permission.ANY;
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.command.Permission.WRITE;
+
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Permission;
+import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.LongDouble;
 import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.StringValue;
 import java.util.Set;
 
@@ -19,45 +28,90 @@ public final class StringCommands {
     private StringCommands() {}
 
     public static void declare(CommandTable table) {
-        CommandTable.Declarations group = table.group(Group.STRING);
+        Rows group = table.group(Group.STRING);
         KeyPositions pairs = KeyPositions.range(1, -1, 2);
-        group.read("get", 2, "key", call -> reply(call, call.item(1, Type.STRING)));
-        group.read("mget", -2, "key [key ...]", StringCommands::mget).with(KeyPositions.ALL);
-        group.write("getdel", 2, "key", StringCommands::getdel);
-        group.write("getex", -2, "key [" + TimeForm.SYNTAX + " | PERSIST]", StringCommands::getex);
-        group.grow(
-                "set",
-                -3,
-                "key value [NX | XX] [GET] [" + TimeForm.SYNTAX + " | KEEPTTL]",
-                StringCommands::set);
-        group.grow("setnx", 3, "key value", call -> call.reply().integer(setAll(call, true)));
-        group.grow("setex", 4, "key seconds value", call -> setex(call, TimeForm.EX));
-        group.grow("psetex", 4, "key milliseconds value", call -> setex(call, TimeForm.PX));
-        group.grow("getset", 3, "key value", StringCommands::getset);
-        group.grow("mset", -3, "key value [key value ...]", StringCommands::mset).with(pairs);
-        group.grow(
-                        "msetnx",
-                        -3,
-                        "key value [key value ...]",
-                        call -> call.reply().integer(setAll(call, true)))
-                .with(pairs);
-        group.read(
-                "strlen", 2, "key", call -> call.reply().integer(call.item(1, Type.STRING).size()));
-        group.read("getrange", 4, "key start end", StringCommands::getrange);
-        group.read("substr", 4, "key start end", StringCommands::getrange);
-        group.grow("setrange", 4, "key offset value", StringCommands::setrange);
-        group.grow("append", 3, "key value", StringCommands::append);
-        group.grow("incr", 2, "key", call -> increment(call, 1));
-        group.grow("decr", 2, "key", call -> increment(call, -1));
-        group.grow("incrby", 3, "key increment", call -> increment(call, call.integer(2)));
-        group.grow("decrby", 3, "key decrement", StringCommands::decrby);
-        group.grow("incrbyfloat", 3, "key increment", StringCommands::incrbyfloat);
-        group.read(
-                        "lcs",
-                        -3,
-                        "key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]",
-                        LcsCommand::run)
-                .with(KeyPositions.FIRST_TWO);
+        group.read("get", 2, "key")
+                .key(READ)
+                .ordinary(FAST)
+                .runs(call -> reply(call, call.item(1, Type.STRING)));
+        group.read("mget", -2, "key [key ...]")
+                .keys(KeyPositions.ALL, READ)
+                .ordinary(FAST)
+                .runs(StringCommands::mget);
+        group.write("getdel", 2, "key").key(READ_WRITE).ordinary(FAST).runs(StringCommands::getdel);
+        group.write("getex", -2, "key [" + TimeForm.SYNTAX + " | PERSIST]")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(StringCommands::getex);
+        group.grow("set", -3, "key value [NX | XX] [GET] [" + TimeForm.SYNTAX + " | KEEPTTL]")
+                .keys(KeyPositions.FIRST, (request, _) -> permissionOfSet(request))
+                .ordinary()
+                .runs(StringCommands::set);
+        group.grow("setnx", 3, "key value")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(setAll(call, true)));
+        group.grow("setex", 4, "key seconds value")
+                .key(WRITE)
+                .ordinary()
+                .runs(call -> setex(call, TimeForm.EX));
+        group.grow("psetex", 4, "key milliseconds value")
+                .key(WRITE)
+                .ordinary()
+                .runs(call -> setex(call, TimeForm.PX));
+        group.grow("getset", 3, "key value")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(StringCommands::getset);
+        group.grow("mset", -3, "key value [key value ...]")
+                .keys(pairs, WRITE)
+                .ordinary()
+                .runs(StringCommands::mset);
+        group.grow("msetnx", -3, "key value [key value ...]")
+                .keys(pairs, WRITE)
+                .ordinary()
+                .runs(call -> call.reply().integer(setAll(call, true)));
+        group.read("strlen", 2, "key")
+                .key(ANY)
+                .ordinary(FAST)
+                .runs(call -> call.reply().integer(call.item(1, Type.STRING).size()));
+        group.read("getrange", 4, "key start end")
+                .key(READ)
+                .ordinary()
+                .runs(StringCommands::getrange);
+        group.read("substr", 4, "key start end")
+                .key(READ)
+                .ordinary()
+                .runs(StringCommands::getrange);
+        group.grow("setrange", 4, "key offset value")
+                .key(WRITE)
+                .ordinary()
+                .runs(StringCommands::setrange);
+        group.grow("append", 3, "key value").key(WRITE).ordinary(FAST).runs(StringCommands::append);
+        group.grow("incr", 2, "key")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> increment(call, 1));
+        group.grow("decr", 2, "key")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> increment(call, -1));
+        group.grow("incrby", 3, "key increment")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(call -> increment(call, call.integer(2)));
+        group.grow("decrby", 3, "key decrement")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(StringCommands::decrby);
+        group.grow("incrbyfloat", 3, "key increment")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .runs(StringCommands::incrbyfloat);
+        group.read("lcs", -3, "key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]")
+                .keys(KeyPositions.FIRST_TWO, READ)
+                .ordinary()
+                .runs(LcsCommand::run);
     }
 
     private static void mget(Call call) {
@@ -92,6 +146,16 @@ public final class StringCommands {
         } else if (item.exists() && options.deadline() != Item.NO_DEADLINE) {
             ExpiryCommands.expire(item, options.deadline());
         }
+    }
+
+    /** With the option {@code GET}, {@code SET} also reads its key. */
+    private static Permission permissionOfSet(byte[][] request) {
+        for (int i = 3; i < request.length; i++) {
+            if (Text.excerpt(request[i]).equalsIgnoreCase("GET")) {
+                return READ_WRITE;
+            }
+        }
+        return WRITE;
     }
 
     private static void set(Call call) {

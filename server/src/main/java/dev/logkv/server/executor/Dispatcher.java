@@ -4,7 +4,6 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
-import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Wait;
 import dev.logkv.server.executor.Outbox.Dependence;
 import dev.logkv.server.keyspace.Key;
@@ -146,7 +145,7 @@ public final class Dispatcher {
             reject(
                     client,
                     command,
-                    command != null && Transaction.isExec(command)
+                    command != null && command.has(Flag.RUNS_TRANSACTION)
                             ? "EXECABORT Transaction discarded because of: "
                                     + e.reply().replaceFirst("^ERR ", "")
                             : e.reply());
@@ -212,7 +211,7 @@ public final class Dispatcher {
         if (command.has(Flag.NETWORK_ONLY) && client.transport.isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
         }
-        if (command.group() == Group.SCRIPTING && executor.scripts() == null) {
+        if (command.has(Flag.NEEDS_SCRIPTS) && executor.scripts() == null) {
             throw new CommandException(
                     "ERR scripts are disabled; start the server with --scripts to enable them");
         }
@@ -232,7 +231,7 @@ public final class Dispatcher {
         if (command != null) {
             executor.statistics().add(command, Statistics.CommandCounter.REJECTED_CALLS, 1);
         }
-        if (command != null && Transaction.isExec(command)) {
+        if (command != null && command.has(Flag.RUNS_TRANSACTION)) {
             client.setTransaction(null);
             executor.watches().unwatch(client);
         } else if (transaction != null) {
@@ -249,7 +248,7 @@ public final class Dispatcher {
         } catch (CommandException e) {
             // Only a pipeline continues without knowing that its keys are not watched. Any other
             // connection may return to a pool, whose next user does not expect an abort.
-            if (command.name().equals("watch") && client.queuedBytes() > 0) {
+            if (command.has(Flag.WATCHES) && client.queuedBytes() > 0) {
                 executor.watches().fail(client);
             }
             reject(client, command, e.reply());

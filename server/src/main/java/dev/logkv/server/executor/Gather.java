@@ -1,7 +1,6 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Command;
-import dev.logkv.server.command.Group;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.nio.ByteBuffer;
@@ -103,7 +102,7 @@ final class Gather {
             reply.error(error);
             return;
         }
-        if (command.group() == Group.BUCKET) {
+        if (command.usesBuckets()) {
             elements.sort(Arrays::compareUnsigned);
         }
         switch (type) {

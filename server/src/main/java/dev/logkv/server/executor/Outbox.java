@@ -1,6 +1,7 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.spi.Cluster;
@@ -105,7 +106,7 @@ final class Outbox {
     /** Queues the reply to a command, which starts at a position. */
     void end(Client client, Command command, int from) {
         // The confirmations of subscriptions are messages, which cannot be turned off.
-        add(client, from, client.isMuted() && !command.changesSubscriptions(), dependence);
+        add(client, from, client.isMuted() && !command.has(Flag.CHANGES_SUBSCRIPTIONS), dependence);
     }
 
     /**

@@ -75,7 +75,7 @@ public final class Pause {
 
     private static boolean writes(Client client, Command command) {
         Transaction transaction = client.transaction();
-        return (transaction != null && Transaction.isExec(command))
+        return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
                 ? transaction.queue().stream().anyMatch(queued -> writes(queued.command()))
                 : writes(command);
     }

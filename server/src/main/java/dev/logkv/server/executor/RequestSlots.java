@@ -24,7 +24,7 @@ final class RequestSlots {
     static int of(Client client, Command command, byte[][] request, Watches watches, int shards) {
         var slots = new RequestSlots(shards);
         Transaction transaction = client.transaction();
-        if (transaction == null || !Transaction.isExec(command)) {
+        if (transaction == null || !command.has(Flag.RUNS_TRANSACTION)) {
             slots.add(command, request);
         } else if (!transaction.hasFailed()) {
             transaction.queue().forEach(queued -> slots.add(queued.command(), queued.request()));
@@ -41,7 +41,7 @@ final class RequestSlots {
     }
 
     private void add(Command command, byte[][] request) {
-        if (command.has(Flag.ALL_KEYS) && slot == Router.NO_SLOT) {
+        if (command.route().spansShards() && slot == Router.NO_SLOT) {
             slot = 0;
         }
         List<byte[]> names;
@@ -51,7 +51,7 @@ final class RequestSlots {
             return; // The handler rejects the number of keys, with a more specific error.
         }
         names.forEach(this::add);
-        if (command.runsScript() && shards == 1 && slot == Router.NO_SLOT) {
+        if (command.has(Flag.RUNS_SCRIPT) && shards == 1 && slot == Router.NO_SLOT) {
             slot = 0; // it may use keys that it has not declared
         }
     }

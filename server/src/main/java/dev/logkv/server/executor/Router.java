@@ -2,10 +2,9 @@ package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
-import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Route;
 import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.command.Scope;
-import dev.logkv.server.data.StreamReads;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Cluster;
@@ -60,7 +59,7 @@ final class Router {
             checkQueued(client, command, request);
             return true;
         }
-        if (command.has(Flag.ALL_KEYS) && executor.shards() > 1) {
+        if (command.route().spansShards() && executor.shards() > 1) {
             return admitForAllKeys(lane, client, command, request);
         }
         int slot = slotOf(client, command, request);
@@ -130,8 +129,8 @@ final class Router {
 
     /** Only {@code EXEC} waits for a leader, and compares the slots of different commands. */
     private void checkQueued(Client client, Command command, byte[][] request) {
-        if (command.changesSubscriptions()
-                || (command.has(Flag.ALL_KEYS) && executor.shards() > 1)) {
+        if (command.has(Flag.CHANGES_SUBSCRIPTIONS)
+                || (command.route().spansShards() && executor.shards() > 1)) {
             throw CommandException.notInTransaction();
         }
         int slot = slotOf(client, command, request);
@@ -149,11 +148,10 @@ final class Router {
      */
     private Lane laneWithoutKeys(Lane current, Client client, Command command) {
         boolean stays =
-                command.group() == Group.TRANSACTIONS
+                command.route() == Route.CURRENT_LANE
                         || (current.outbox().holds(client)
                                 && command.scope() != Scope.KEY
-                                && !command.changesSubscriptions()
-                                && !command.name().equals("reset"));
+                                && command.route() != Route.HOME_LANE);
         return stays ? current : executor.lanes().home();
     }
 
@@ -164,8 +162,7 @@ final class Router {
         // A follower does not see keys change, so it could not end a wait.
         if (current.equals(lane)
                 && (!current.isFollower()
-                        || (allowsStaleRead(client, command)
-                                && !StreamReads.asksToBlock(command, request)))) {
+                        || (allowsStaleRead(client, command) && !command.asksToBlock(request)))) {
             client.slot = slot;
             return true;
         }
@@ -211,7 +208,7 @@ final class Router {
             if (leaderless.isPresent() && !(client.isReadOnly() && command.has(Flag.READONLY))) {
                 return awaitLeader(leaderless.get().index(), client, request);
             }
-            if (command.name().equals("scan")) {
+            if (command.route() == Route.BY_CURSOR) {
                 return admitScan(lane, client, command, request, covered);
             }
             if (covered.isEmpty()) {
@@ -279,10 +276,12 @@ final class Router {
     private boolean allowsStaleRead(Client client, Command command) {
         if (!client.isReadOnly()) {
             // Clients such as Jedis scan the replicas too, and do not follow a redirection there.
-            return command.name().equals("scan") && client.transaction() == null && onlyFollows();
+            return command.route() == Route.BY_CURSOR
+                    && client.transaction() == null
+                    && onlyFollows();
         }
         Transaction transaction = client.transaction();
-        return (transaction != null && Transaction.isExec(command))
+        return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
                 ? executor.watches().keysOf(client).isEmpty()
                         && transaction.queue().stream()
                                 .noneMatch(queued -> queued.command().mayWrite())

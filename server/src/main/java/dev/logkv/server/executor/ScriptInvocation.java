@@ -5,9 +5,6 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
-import dev.logkv.server.command.Group;
-import dev.logkv.server.command.Scope;
-import dev.logkv.server.data.StreamReads;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.resp.CommandException;
@@ -18,36 +15,9 @@ import dev.logkv.server.spi.Interpreter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** One run of a script: decides which commands it may call, and runs them inside its own. */
 final class ScriptInvocation implements Interpreter.Invocation {
-    /** The commands that do not work on stored data, and that scripts may call all the same. */
-    private static final Set<String> ALLOWED =
-            Set.of(
-                    "cluster|info",
-                    "cluster|keyslot",
-                    "cluster|myid",
-                    "cluster|nodes",
-                    "cluster|shards",
-                    "cluster|slots",
-                    "echo",
-                    "info",
-                    "ping",
-                    "publish",
-                    "pubsub|channels",
-                    "pubsub|numpat",
-                    "pubsub|numsub",
-                    "pubsub|shardchannels",
-                    "pubsub|shardnumsub",
-                    "select",
-                    "spublish",
-                    "time");
-
-    /** The blocking commands that Redis refuses. The others run, but do not wait. */
-    private static final Set<String> REFUSED =
-            Set.of("blmove", "blpop", "brpop", "brpoplpush", "bzpopmax", "bzpopmin");
-
     /** The estimated heap overhead of an event. */
     private static final int EVENT_BYTES = 48;
 
@@ -152,14 +122,10 @@ final class ScriptInvocation implements Interpreter.Invocation {
     }
 
     private void check(Command command, byte[][] request) {
-        boolean allowed =
-                command.scope() == Scope.KEY
-                        ? command.group() != Group.SCRIPTING && !REFUSED.contains(command.name())
-                        : ALLOWED.contains(command.name());
-        if (!allowed) {
+        if (!command.isAllowedInScripts()) {
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
-        if (StreamReads.asksToBlock(command, request)) {
+        if (command.asksToBlock(request)) {
             throw new CommandException(
                     "ERR "
                             + Text.excerpt(request[0])
@@ -179,7 +145,7 @@ final class ScriptInvocation implements Interpreter.Invocation {
         Router router = Objects.requireNonNull(executor.router());
         int slot = RequestSlots.of(command, request, executor.shards());
         if (slot != Router.NO_SLOT
-                && (command.has(Flag.ALL_KEYS)
+                && (command.route().spansShards()
                         || client.slot == Router.NO_SLOT
                         || router.shardOf(slot) != router.shardOf(client.slot))) {
             throw CommandException.abort(

@@ -76,7 +76,7 @@ public final class SlowLog {
         long micros = nanos / 1000;
         if (micros >= thresholdMicros
                 && thresholdMicros >= 0
-                && !Transaction.isExec(call.command())) {
+                && !call.command().has(Flag.RUNS_TRANSACTION)) {
             add(call, micros);
         }
     }
@@ -99,7 +99,7 @@ public final class SlowLog {
     }
 
     private static byte[][] abbreviate(Call call) {
-        int nameWords = call.command().name().contains("|") ? 2 : 1;
+        int nameWords = call.command().isSubcommand() ? 2 : 1;
         var arguments = new byte[Math.min(call.count(), ARGUMENTS_MAX)][];
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] =

@@ -1,6 +1,7 @@
 package dev.logkv.server.executor;
 
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +80,7 @@ public final class Tracker {
      * @param previous the command of the request before the one that starts, if it had one
      */
     void beginRequest(@Nullable Command previous) {
-        overridden &= previous != null && previous.name().startsWith("client|");
+        overridden &= previous != null && previous.has(Flag.KEEPS_CACHING);
     }
 
     void breakRedirect() {

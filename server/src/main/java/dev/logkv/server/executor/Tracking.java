@@ -3,7 +3,6 @@ package dev.logkv.server.executor;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Flag;
-import dev.logkv.server.command.Group;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -90,7 +89,7 @@ public final class Tracking {
             return;
         }
         // The host program may change an ordinary bucket without the server's knowledge.
-        if (call.command().group() == Group.BUCKET && tracker.isOverridden()) {
+        if (call.command().usesBuckets() && tracker.isOverridden()) {
             throw new CommandException(
                     "ERR the replies of KV.* commands are not tracked, and must not be cached");
         }

@@ -30,10 +30,6 @@ public final class Transaction {
         return bytes;
     }
 
-    static boolean isExec(Command command) {
-        return command.name().equals("exec");
-    }
-
     /** Returns whether a client's command is queued instead of being run. */
     static boolean queues(Client client, Command command) {
         return client.transaction() != null && !command.has(Flag.NOT_QUEUED);

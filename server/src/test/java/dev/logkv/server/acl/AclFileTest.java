@@ -3,6 +3,7 @@ package dev.logkv.server.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.server.DeclaredNames;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.AclFiles;
 import java.io.IOException;
@@ -24,11 +25,13 @@ class AclFileTest {
     @TempDir private Path directory;
 
     private List<String> read(String text) {
-        return describe(AclFile.read(AclFiles.write(directory, text)));
+        return describe(AclFile.read(AclFiles.write(directory, text), DeclaredNames.ALL));
     }
 
     private List<String> read(byte[] bytes) throws IOException {
-        return describe(AclFile.read(Files.write(directory.resolve("users.acl"), bytes)));
+        return describe(
+                AclFile.read(
+                        Files.write(directory.resolve("users.acl"), bytes), DeclaredNames.ALL));
     }
 
     private static List<String> describe(Collection<User> users) {
@@ -118,13 +121,19 @@ class AclFileTest {
 
     @Test
     void read_noUsableFile_namesTheCause() {
-        assertThatThrownBy(() -> AclFile.read(directory.resolve("none")))
+        assertThatThrownBy(() -> AclFile.read(directory.resolve("none"), DeclaredNames.ALL))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageEndingWith("none: no such file");
-        assertThatThrownBy(() -> AclFile.read(directory))
+        assertThatThrownBy(() -> AclFile.read(directory, DeclaredNames.ALL))
                 .hasMessageEndingWith("not a regular file");
         assertThatThrownBy(() -> read(new byte[5 << 20])).hasMessageEndingWith("larger than 4 MiB");
-        assertThatThrownBy(new UserSource(AclFiles.write(directory, "# none"), null, null)::read)
+        assertThatThrownBy(
+                        new UserSource(
+                                        AclFiles.write(directory, "# none"),
+                                        DeclaredNames.ALL,
+                                        null,
+                                        null)
+                                ::read)
                 .hasMessageEndingWith("defines no user");
     }
 
@@ -132,12 +141,20 @@ class AclFileTest {
     void defaultUser_notInTheFile_isOffOrHasThePassword() {
         Path file = AclFiles.write(directory, "user a");
 
-        assertThat(new UserSource(file, null, null).read().defaultUser().describe())
+        assertThat(
+                        new UserSource(file, DeclaredNames.ALL, null, null)
+                                .read()
+                                .defaultUser()
+                                .describe())
                 .isEqualTo("user default off resetchannels -@all");
-        assertThat(new UserSource(file, "secret", null).read().defaultUser().describe())
+        assertThat(
+                        new UserSource(file, DeclaredNames.ALL, "secret", null)
+                                .read()
+                                .defaultUser()
+                                .describe())
                 .isEqualTo("user default on #" + HASH + " ~* bucket~* &* +@all");
         AclFiles.write(directory, "user default off");
-        assertThatThrownBy(new UserSource(file, "secret", null)::read)
+        assertThatThrownBy(new UserSource(file, DeclaredNames.ALL, "secret", null)::read)
                 .hasMessageContaining("line 1: the server's password already defines the user");
     }
 

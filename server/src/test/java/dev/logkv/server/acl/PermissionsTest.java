@@ -2,6 +2,7 @@ package dev.logkv.server.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.DeclaredNames;
 import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
@@ -28,7 +29,7 @@ class PermissionsTest extends AclServer {
 
     @Test
     void rules_everyCommand_canBeNamed() {
-        assertThat(node.client().list("COMMAND", "LIST")).allMatch(CommandNames::contains);
+        assertThat(node.client().list("COMMAND", "LIST")).allMatch(DeclaredNames.ALL::contains);
     }
 
     @Test

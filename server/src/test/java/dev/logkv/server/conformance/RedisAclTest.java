@@ -3,6 +3,7 @@ package dev.logkv.server.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.DeclaredNames;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.acl.AclFile;
@@ -154,8 +155,8 @@ class RedisAclTest {
         // Redis abbreviates what it saves, so no other line is certain to have every name.
         assertThat(
                         AclFile.read(
-                                AclFiles.write(
-                                        directory, "user u +" + String.join(" +", commands))))
+                                AclFiles.write(directory, "user u +" + String.join(" +", commands)),
+                                DeclaredNames.ALL))
                 .hasSize(1);
     }
 

@@ -7,6 +7,8 @@ import dev.logkv.LogKV;
 import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Permission;
+import dev.logkv.server.command.Receiver;
 import dev.logkv.server.control.ClientCommands;
 import dev.logkv.server.control.ConnectionCommands;
 import dev.logkv.server.control.TrackingCommands;
@@ -55,18 +57,19 @@ class ExecutorTest {
 
     @BeforeEach
     void start() {
-        ConnectionCommands.declare(executor);
-        ClientCommands.declare(executor);
-        TrackingCommands.declare(executor);
+        ConnectionCommands.declare(
+                executor.commands(), Receiver.of(new ConnectionCommands(executor)));
+        ClientCommands.declare(executor.commands(), Receiver.of(new ClientCommands(executor)));
+        TrackingCommands.declare(executor.commands(), Receiver.of(new TrackingCommands(executor)));
         StringCommands.declare(executor.commands());
         QueueCommands.declare(executor.commands());
         Command set = executor.commands().find(new byte[][] {Text.bytes("set")});
         executor.commands()
                 .group(Group.STRING)
-                .grow(
-                        "setandfail",
-                        3,
-                        "key value",
+                .grow("setandfail", 3, "key value")
+                .key(Permission.WRITE)
+                .ordinary()
+                .runs(
                         call -> {
                             set.run(call);
                             throw new InternalError("injected");

@@ -1,0 +1,24 @@
+package dev.logkv.server.command;
+
+/**
+ * The arguments of a command that a user's patterns must grant.
+ *
+ * @param resource what the arguments name, and thus which patterns apply
+ * @param positions which arguments they are
+ * @param permissions the permission that a request needs on each
+ */
+public record Access(Resource resource, KeyPositions positions, Permission.ByKey permissions) {
+
+    /** A kind of thing that a command works on. */
+    public enum Resource {
+        NONE,
+        KEYS,
+        BUCKETS,
+        CHANNELS,
+        /** Patterns of channels, which a rule grants only if it has the same pattern. */
+        CHANNEL_PATTERNS
+    }
+
+    static final Access NONE =
+            new Access(Resource.NONE, KeyPositions.NONE, (_, _) -> Permission.ANY);
+}
