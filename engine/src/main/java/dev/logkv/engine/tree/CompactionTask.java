@@ -237,7 +237,7 @@ public final class CompactionTask implements Task {
                         view.sealedBytes(),
                         mayRoll),
                 manual == null ? ManualCompaction.NONE : manual.backlog(),
-                step.freeBytes(),
+                Math.max(0, step.freeBytes() - context.diskBudget().editBytes()),
                 recentScans.count(
                         step.version().log().number(),
                         context.measures().scans().latency().count()));

@@ -37,7 +37,8 @@ public final class DiskBudget implements SegmentSupply.Space {
     private static final int LARGE_STORE_SEGMENTS = 4;
 
     /** The sizes that derive from a version, cached because they take time for each table. */
-    private record Sizes(Version version, long tableBytes, long valueBytes, long editBytes) {}
+    private record Sizes(
+            Version version, long tableBytes, long valueBytes, long editBytes, long rollBytes) {}
 
     /** The space that is reserved for compactions, cached likewise. */
     private record Reserve(Version version, TreeShape shape, long bytes) {}
@@ -111,7 +112,8 @@ public final class DiskBudget implements SegmentSupply.Space {
                                     .mapToLong(table -> table.properties().fileBytes())
                                     .sum(),
                             version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum(),
-                            tables.editBytesMax());
+                            tables.editBytesMax(),
+                            tables.rollBytes());
             sizes = cached;
         }
         return cached;
@@ -180,11 +182,16 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /**
      * {@inheritDoc} The free-space floor does not apply, because a deletion reclaims more than it
-     * takes.
+     * takes. The manifest's usual room for edits is included, so that the version can still grow
+     * while accepted writes are flushed and compacted.
      */
     @Override
     public long leftByDeletions(long capacity) throws IOException {
-        return leftByRangeDeletions(capacity) + reservedForCompactions();
+        Sizes current = sizes();
+        return leftByRangeDeletions(capacity)
+                + reservedForCompactions()
+                + current.rollBytes()
+                - current.editBytes();
     }
 
     /**
@@ -205,7 +212,7 @@ public final class DiskBudget implements SegmentSupply.Space {
      * necessary.
      */
     boolean hasSpaceToFlush(Segment segment) throws IOException {
-        long needed = flushBytes(segment.usedBytes());
+        long needed = tableBytesOf(segment.usedBytes()) + tables.editBytes();
         finished.makeRoom(needed);
         return directory.freeBytes() >= needed;
     }
@@ -224,7 +231,16 @@ public final class DiskBudget implements SegmentSupply.Space {
     }
 
     private long flushBytes(long usedBytes) {
-        return usedBytes + usedBytes / 4 + sizes().editBytes();
+        return tableBytesOf(usedBytes) + editBytes();
+    }
+
+    private static long tableBytesOf(long logBytes) {
+        return logBytes + logBytes / 4;
+    }
+
+    /** Returns the space that every step must leave free, so that the next edit is possible. */
+    long editBytes() {
+        return sizes().editBytes();
     }
 
     /**

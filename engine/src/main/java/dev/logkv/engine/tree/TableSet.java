@@ -211,6 +211,11 @@ public final class TableSet implements OpenFiles {
 
     /** Returns the most disk space that any edit needs. Does not block. */
     long editBytesMax() {
+        return manifest.rollBytesMin();
+    }
+
+    /** Returns the disk space that an edit takes if it is available. Does not block. */
+    long rollBytes() {
         return manifest.rollBytes();
     }
 

@@ -281,9 +281,14 @@ public final class Manifest implements AutoCloseable {
         return ManifestFile.capacity(ManifestRecord.of(version), roomBytes);
     }
 
+    /** Returns the size that suffices for a new file on a full disk, in bytes. */
+    public long rollBytesMin() {
+        return ManifestFile.length(ManifestRecord.of(version), roomBytes);
+    }
+
     /** Returns the disk space that the next edit needs: 0 unless it starts a new file. */
     public synchronized long editBytes() {
-        return file != null && file.hasRoom(EDIT_BYTES) ? 0 : rollBytes();
+        return file != null && file.hasRoom(EDIT_BYTES) ? 0 : rollBytesMin();
     }
 
     /**

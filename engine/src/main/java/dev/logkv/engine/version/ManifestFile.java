@@ -27,6 +27,9 @@ final class ManifestFile implements AutoCloseable {
      */
     private static final long EDIT_BYTES_MAX = 64 << 20;
 
+    /** The space for edits is at most the free disk space divided by this. */
+    private static final int FREE_SPACE_PART = 16;
+
     private final StoreFile file;
     private final ManifestHeader header;
     private long end;
@@ -41,7 +44,10 @@ final class ManifestFile implements AutoCloseable {
      * Creates a file that starts with a version. Its bytes and its name are durable when this
      * returns. If this throws, the file may or may not exist after a crash.
      *
-     * @param roomBytes minimum space for edits, in bytes
+     * <p>On an almost full disk, the file is shorter than {@linkplain #capacity usual}. Its room
+     * for edits must not take the space of the flushes and compactions that would free the disk.
+     *
+     * @param roomBytes minimum space for edits on a disk that is not full, in bytes
      */
     static ManifestFile create(
             Directory directory,
@@ -53,7 +59,8 @@ final class ManifestFile implements AutoCloseable {
             throws IOException {
         byte[] record = ManifestRecord.of(version);
         long used = ManifestHeader.BYTES + (long) record.length;
-        long capacity = capacity(record, roomBytes);
+        long spareBytes = Math.max(0, directory.freeBytes() - used) / FREE_SPACE_PART;
+        long capacity = Math.min(capacity(record, roomBytes), length(record, spareBytes));
         ManifestHeader header = new ManifestHeader(storeId, number, hashSeed, capacity);
         ManifestRecord.seal(record, header, ManifestHeader.BYTES);
         boolean hasBranch = !version.branch().equals(Version.TRUNK);
@@ -73,11 +80,15 @@ final class ManifestFile implements AutoCloseable {
         }
     }
 
-    /** Returns the length of a file that starts with the given version record. */
+    /** Returns the usual length of a file that starts with the given version record. */
     static long capacity(byte[] record, long roomBytes) {
-        long editBytes = Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX);
-        long used = ManifestHeader.BYTES + (long) record.length;
-        return (used + editBytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        return length(record, Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX));
+    }
+
+    /** Returns the length of a file with a version record and space for edits. */
+    static long length(byte[] record, long editBytes) {
+        long bytes = ManifestHeader.BYTES + (long) record.length + editBytes;
+        return Math.ceilDiv(bytes, BLOCK_BYTES) * BLOCK_BYTES;
     }
 
     /** Deletes an unfinished file, so that it does not take the last space on a full disk. */

@@ -71,6 +71,23 @@ class ManifestTest {
     }
 
     @Test
+    void install_noSpaceForTheUsualRoom_startsAShorterFile() throws IOException {
+        try (Manifest manifest = ManifestHome.create(fs)) {
+            for (int number = 4; number < 600; number += 3) {
+                manifest.install(flush(number));
+            }
+        }
+        try (Manifest manifest = requireNonNull(ManifestHome.recover(fs))) {
+            long neededBytes = manifest.editBytes();
+            assertThat(neededBytes).isBetween(1L, manifest.rollBytes() - 1);
+            fs.limit(ManifestHome.files(fs).firstEntry().getValue().length + neededBytes);
+            Version version = manifest.install(flush(700));
+            assertThat(ManifestHome.recoveredVersion(fs)).isEqualTo(version);
+            assertThat(ManifestHome.files(fs)).hasSize(1);
+        }
+    }
+
+    @Test
     void recover_anything_changesNothing() throws IOException {
         try (Manifest manifest = ManifestHome.create(fs)) {
             manifest.install(flush(4));
