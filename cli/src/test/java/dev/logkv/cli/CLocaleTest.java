@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * JVM locale that has non-ASCII digits.
  */
 @EnabledOnOs(OS.LINUX) // elsewhere a JVM decodes arguments as UTF-8 in any locale
+@Tag("slow")
 class CLocaleTest {
 
     /** Shell words outside ASCII, written so that the locale of this JVM does not matter. */

@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups and change feeds of replicas, and the founding of a cluster from backups. */
+@Tag("slow")
 class ClusterBackupTest {
     @TempDir Path root;
 

@@ -24,10 +24,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one shard on three nodes. The tests share the cluster, and leave it healthy. */
+@Tag("slow")
 class ReplicationTest {
     private static final int IMPORTED_KEYS = 1_000;
 

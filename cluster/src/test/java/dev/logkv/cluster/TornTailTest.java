@@ -14,10 +14,12 @@ import java.util.Random;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the start from a Raft log whose last write was interrupted. */
+@Tag("slow")
 class TornTailTest {
     private static final int SECTOR = 512;
     private static final int ENTRY_BYTES = 8 * SECTOR;

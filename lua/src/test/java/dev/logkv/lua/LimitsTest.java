@@ -7,11 +7,13 @@ import dev.logkv.server.spi.ScriptException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class LimitsTest {
     /** Ways to run a function {@code f} that would catch an ordinary error. */
     private static final List<String> CATCHERS =

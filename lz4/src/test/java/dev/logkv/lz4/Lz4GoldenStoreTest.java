@@ -7,10 +7,12 @@ import dev.logkv.testkit.GoldenStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that this build reads the compressed stores that earlier releases wrote. */
+@Tag("slow")
 class Lz4GoldenStoreTest {
 
     @TempDir Path root;

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Sends every command with random arguments, which mostly follow its syntax in {@code COMMAND
  * DOCS}. Each request must get exactly one well-formed reply, and never an internal error.
  */
+@Tag("slow")
 class CommandFuzzTest {
     private static final long SEED = Long.getLong("logkv.fuzz.seed", 1);
     private static final int PASSES = Effort.of(1, 20);

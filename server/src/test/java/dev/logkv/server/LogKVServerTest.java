@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the embedding API: starting, sessions and closing. */
+@Tag("slow")
 class LogKVServerTest {
     private static final ServerOptions ANY_PORT = ServerOptions.builder().port(0).build();
 

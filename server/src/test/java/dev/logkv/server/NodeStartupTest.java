@@ -18,10 +18,12 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a node's settings follow from its options and its directory. */
+@Tag("slow")
 class NodeStartupTest {
 
     @TempDir Path temp;

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs every workload at a tiny size in this JVM, so that a long run does not fail at its end. */
 @EnabledOnOs(OS.LINUX) // the workloads use du, sync and /proc
+@Tag("slow")
 class FamiliesTest {
 
     private static final int ENTRIES = 450;

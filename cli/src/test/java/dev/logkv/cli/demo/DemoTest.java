@@ -6,10 +6,12 @@ import dev.logkv.cli.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the whole demo on a few trades, including the killing of real child processes. */
+@Tag("slow")
 class DemoTest {
 
     @TempDir Path temp;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replication with {@code changes} piped into {@code apply}. */
 @Tag("text")
+@Tag("slow")
 class ChangesApplyTest {
 
     private static final String BATCHES =

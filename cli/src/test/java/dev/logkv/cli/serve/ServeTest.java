@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code serve} command in a child JVM, because it changes the process's loggers. */
 @DisabledOnOs(OS.WINDOWS) // no SIGTERM
+@Tag("slow")
 class ServeTest {
 
     @TempDir Path temp;

@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests who owns a directory in cases that the operating system's lock alone cannot decide. */
+@Tag("slow")
 class DirectoryLockTest {
 
     @TempDir Path temp;

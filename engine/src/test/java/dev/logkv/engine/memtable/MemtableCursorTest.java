@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests memtable cursors against a model, also while writes continue. */
+@Tag("slow")
 class MemtableCursorTest {
 
     private static final long SEED = 42;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
@@ -40,6 +41,7 @@ import redis.clients.jedis.util.KeyValue;
 @ParameterizedClass
 @NullSource
 @EnumSource(names = {"RESP2", "RESP3"})
+@Tag("slow")
 class JedisTest {
     private static final String PASSWORD = "secret";
     private static final int TIMEOUT_MILLIS = 60_000;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.NullSource;
 @ParameterizedClass
 @NullSource
 @EnumSource
+@Tag("slow")
 class LettuceTest {
     private static final String PASSWORD = "secret";
 

@@ -8,11 +8,13 @@ import dev.logkv.server.testing.TestServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random list commands with a model, across the limits of chunks and nodes. */
+@Tag("slow")
 class ListModelTest {
     private static final int BATCHES = Effort.of(80, 3_000);
 

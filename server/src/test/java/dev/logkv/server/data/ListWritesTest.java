@@ -11,12 +11,14 @@ import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the entries and bytes that commands on large lists write to the store. */
+@Tag("slow")
 class ListWritesTest {
     private static final int SIZE = 100_000;
 

@@ -10,11 +10,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random sorted-set commands with a model, on both sides of the inline limit. */
+@Tag("slow")
 class SortedSetModelTest {
     private static final List<String> SCORES =
             List.of("0", "-0", "1", "-1", "2.5", "-2.5", "inf", "-inf", "7", "100", "-100");

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests consumer groups. */
+@Tag("slow")
 class StreamGroupsTest {
     private static final long NOW = TestServer.START_MILLIS;
 

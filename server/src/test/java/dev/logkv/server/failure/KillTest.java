@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * client's keys must be exactly those after its acknowledged operations and some prefix of the
  * others, and the shared accounts must reflect exactly these operations.
  */
+@Tag("slow")
 class KillTest {
     private static final long SEED = Long.getLong("logkv.kill.seed", 1);
     private static final int KILLS = Effort.of(1, 50); // with sync, and as many without

@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the layout of docs/format/server.md. The golden store of a version is never replaced;
  * {@link #main} writes one for a new version.
  */
+@Tag("slow")
 class LayoutTest {
     private static final long NOW = TestServer.START_MILLIS;
     private static final String LONG = "n".repeat(600);

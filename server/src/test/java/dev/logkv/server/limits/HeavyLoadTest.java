@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Legitimate uses that come close to the limits, and must work in a 256 MB heap. */
+@Tag("slow")
 class HeavyLoadTest extends SmallHeapSuite {
     private static final int COMMANDS = Effort.of(20_000, 1_000_000);
 

@@ -9,12 +9,14 @@ import dev.logkv.server.testing.RespClient;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Clients that exceed the limits of a server with a 256 MB heap. Each gets an error or is
  * disconnected, while the server stays alive and serves the bystander.
  */
+@Tag("slow")
 class OverloadTest extends SmallHeapSuite {
     private static final String PROTOCOL_ERROR = "-ERR Protocol error: ";
     private static final String TOO_MUCH_INPUT = "-OOM this connection holds ";

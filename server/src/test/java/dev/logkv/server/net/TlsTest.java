@@ -22,12 +22,14 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TLS on the Redis port, and the reading of its files. */
+@Tag("slow")
 class TlsTest {
     private static final TestIdentity SERVER = TestIdentity.server();
 

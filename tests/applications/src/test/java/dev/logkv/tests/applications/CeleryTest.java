@@ -2,10 +2,12 @@ package dev.logkv.tests.applications;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Celery. The assertions are in {@code celery/scenarios.py}. */
+@Tag("slow")
 class CeleryTest {
     private static final Path PROJECT = Project.directory("celery");
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,6 +34,7 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /** The libraries that support Redis Cluster, on three nodes whose leader is killed. */
 @DisabledIfSystemProperty(named = "logkv.applications.server", matches = "redis")
+@Tag("slow")
 class FailoverTest {
     private static final int KILLS = 5;
     private static final int SHARDS = Integer.getInteger("logkv.applications.shards", 1);

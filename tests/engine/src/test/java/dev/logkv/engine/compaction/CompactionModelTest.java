@@ -17,12 +17,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Model test of flush and compaction. After every step, reads at each snapshot must match a plain
  * list of all operations.
  */
+@Tag("slow")
 final class CompactionModelTest {
 
     private static final int STEPS_MAX = 500;

@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests tables with a corrupt byte or a wrong length. Each read must return the correct result or
  * throw.
  */
+@Tag("slow")
 class TableDamageTest {
 
     private static final byte[] FLIPS = {(byte) 0xff, 1};

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * the edit in flight, and the manifest must accept further edits. The same holds for crashes during
  * that recovery.
  */
+@Tag("slow")
 class ManifestCrashTest {
 
     private static final int IMAGES_MAX = 60;

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Fails each file system call of the manifest in turn. A failed edit may or may not survive a crash
  * until the next edit succeeds, which discards it. A successful edit is never lost.
  */
+@Tag("slow")
 class ManifestFaultTest {
 
     private static final int EDITS = 22;

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests applying version edits: the resulting runs, tables and value segments, and the rejection of
  * invalid edits.
  */
+@Tag("slow")
 class VersionTest {
 
     private static final int RANDOM_EDITS = 60_000;

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests argument validation: size limits, error messages, and that a rejected call writes nothing.
  */
+@Tag("slow")
 class StoreArgumentsTest {
 
     private static final byte[] KEY = bytes("key");

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests manual compaction, and the idle compaction that reclaims space after snapshots close or
  * entries expire.
  */
+@Tag("slow")
 final class StoreCompactTest {
 
     private static final long SEED = 5;

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests the operations that rely on key order (floor and ceiling, paging, queues, count estimates),
  * and also expiry times, {@code compute} and {@code findBucket}.
  */
+@Tag("slow")
 class StoreOrderTest {
 
     private static final int THREADS = 4;

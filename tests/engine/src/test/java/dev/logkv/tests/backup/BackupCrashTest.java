@@ -26,12 +26,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Interrupts backup, prune and restore at every step, with a crash or an I/O error. Earlier backups
  * must stay intact, and a retry must succeed.
  */
+@Tag("slow")
 public class BackupCrashTest {
 
     private static final int IMAGES_MAX = 6;

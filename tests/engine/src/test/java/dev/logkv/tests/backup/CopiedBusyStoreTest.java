@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests copies of a live store made as ordinary tools make them: file by file, in any order, in
  * chunks. A copy must either contain every write that preceded the copying, or fail to open.
  */
+@Tag("slow")
 class CopiedBusyStoreTest {
 
     private static final int ROUNDS = 60;

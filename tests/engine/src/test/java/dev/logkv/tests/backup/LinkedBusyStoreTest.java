@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the first open of a hard-linked copy, which copies the shared log while the original store
  * writes to it, even in the middle of a read. The copy must show a state that the original had.
  */
+@Tag("slow")
 class LinkedBusyStoreTest {
 
     private static final int PUTS_MAX = 60;

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests a store and a hard-linked copy of it, as made by {@code cp -al}. Writes to one must never
  * change the other.
  */
+@Tag("slow")
 class LinkedStoreTest {
 
     private static final int KEYS = 24;

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * Tests that this build reads the expected contents from stores that releases wrote, and that the
  * check itself detects differences.
  */
+@Tag("slow")
 class GoldenStoreTest {
 
     @TempDir Path root;

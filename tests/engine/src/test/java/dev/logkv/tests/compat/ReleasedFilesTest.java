@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * encoded values that release 00719bb2 wrote. {@link #main} generated them; never change what it
  * writes.
  */
+@Tag("slow")
 class ReleasedFilesTest {
 
     /** Keys that each phase adds. Phase 2 is a bulk load. */

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code logkv.queues.steps} is the number of steps of each worker.
  */
+@Tag("slow")
 class QueueThreadsTest {
 
     private static final long SEED = Long.getLong("logkv.queues.seed", 1);

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests batches, bulk loads, transactions, cursors and iterators that several threads share.
  * Concurrent use must either work correctly or fail with an exception.
  */
+@Tag("slow")
 class SharedObjectsTest {
 
     private static final int THREADS = 4;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * compactions replace the tables; closing a memory mapping that a reader is using would set its
  * flag.
  */
+@Tag("slow")
 class StoreInterruptFlagTest {
 
     private static final int VALUE_BYTES = 8 << 20;

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a store on the real disk whose callers are interrupted constantly. Calls must succeed,
  * preserve the interrupt flag and lose no data.
  */
+@Tag("slow")
 class StoreInterruptTest {
 
     private static final int WRITERS = 4;

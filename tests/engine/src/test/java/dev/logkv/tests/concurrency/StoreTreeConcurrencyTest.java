@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The writers run a fixed number of operations, or for {@code logkv.concurrency.seconds} if that
  * is set. {@code logkv.concurrency.seed} seeds the operations.
  */
+@Tag("slow")
 class StoreTreeConcurrencyTest {
 
     private static final long SECONDS = Long.getLong("logkv.concurrency.seconds", 0);

@@ -10,8 +10,10 @@ import dev.logkv.testkit.Change;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class BackgroundScrubTest {
 
     private static final long HOUR_MILLIS = 3_600_000;

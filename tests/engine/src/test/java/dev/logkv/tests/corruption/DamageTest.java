@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * Otherwise recovery truncates them as a torn tail. Corruption in unwritten space has no effect. A
  * read never returns data that was not written.
  */
+@Tag("slow")
 public class DamageTest {
 
     /** The step between the byte offsets and file lengths that are tried. */

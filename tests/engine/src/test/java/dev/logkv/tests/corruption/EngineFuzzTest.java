@@ -13,11 +13,13 @@ import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import dev.logkv.testkit.fuzz.JazzerRun;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Fuzzes every parser of the engine. Each input must be either parsed or rejected cleanly. */
+@Tag("slow")
 class EngineFuzzTest {
 
     static List<FuzzTarget> targets() {

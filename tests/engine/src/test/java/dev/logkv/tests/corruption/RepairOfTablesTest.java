@@ -21,12 +21,14 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests repair of a store with one corrupt or truncated table, for each section of the table
  * format.
  */
+@Tag("slow")
 class RepairOfTablesTest {
 
     private static final int HEADER_BYTES = 64;

@@ -40,12 +40,14 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests repair of small stores: intact, with bit flips at many offsets, and with missing, truncated
  * or unreadable files. The report must account for all lost data.
  */
+@Tag("slow")
 class RepairTest {
 
     /** Multiplies the random step between the byte offsets that are tried. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * at many offsets, opens them and reads everything. Either open or the affected read must name the
  * corrupt file. No read may return a wrong value or miss an existing key.
  */
+@Tag("slow")
 public class TreeDamageTest {
 
     /** The step between the byte offsets and file lengths that are tried. */

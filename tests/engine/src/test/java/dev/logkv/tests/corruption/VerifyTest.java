@@ -31,12 +31,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests offline verification of small stores: intact, with bit flips at many offsets, and with
  * missing or truncated files. Checks the reported files, offsets and operation counts.
  */
+@Tag("slow")
 class VerifyTest {
 
     /** Multiplies the random step between the byte offsets that are tried. */

@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * file or prints an acknowledgement. The simulation's crash oracle checks the remaining files. A
  * child's output must also match the simulation of the same seed, line by line.
  */
+@Tag("slow")
 class CallKillTest {
 
     private static final long SEED = Long.getLong("logkv.calls.seed", 1);

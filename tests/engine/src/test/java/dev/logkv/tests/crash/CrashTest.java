@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * possible disk states after a crash) at each file operation, recovers from a sample of them, and
  * checks the durability guarantees.
  */
+@Tag("slow")
 class CrashTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);

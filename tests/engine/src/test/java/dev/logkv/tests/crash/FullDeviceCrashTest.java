@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * on a disk that is now full, and then the power fails. Everything that the first recovery found
  * must survive, whichever files the store deleted to free space.
  */
+@Tag("slow")
 class FullDeviceCrashTest {
 
     private static final long SEED = Long.getLong("logkv.crash.seed", 1);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code logkv.kill.count} sets the number of kills, and {@code logkv.kill.seed} seeds their
  * timing.
  */
+@Tag("slow")
 class StoreKillTest {
 
     private static final int KILLS = Integer.getInteger("logkv.kill.count", Effort.of(6, 15));

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * crashing the JVM or returning wrong data. Runs {@link FailingPages} under both JIT compilers, C1
  * and C2.
  */
+@Tag("slow")
 class FailingPagesTest {
 
     private static final long SEED = Long.getLong("logkv.pages.seed", 1);

@@ -32,12 +32,14 @@ import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the handling of I/O errors and a full disk by failing the file system calls of the crash
  * workloads in turn. No acknowledged write may be lost.
  */
+@Tag("slow")
 class FaultTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.fault.seed", 3);

@@ -3,6 +3,7 @@ package dev.logkv.tests.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.tests.seeded.PatchedEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * background threads. A failure before the log append fails only that write. A later failure leaves
  * the store correct or read-only, and correct after reopening. No caller may hang.
  */
+@Tag("slow")
 class HeapFaultTest {
 
     @Test

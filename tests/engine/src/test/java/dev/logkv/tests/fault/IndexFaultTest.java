@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * that write. After the append, the memtable is rebuilt from the log and the write succeeds. A
  * permanent failure makes the store read-only, with the reason.
  */
+@Tag("slow")
 class IndexFaultTest {
 
     private static final List<StoreAction> ACTIONS = MemoryFaultRun.writes(true);

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests write stalls on a slow disk. Writers are first throttled, then stalled at the memory
  * budget, and fail after the stall timeout. No data is lost, and reads are unaffected.
  */
+@Tag("slow")
 class StoreSlowDeviceTest {
 
     private static final long BUDGET_BYTES = Effort.of(2, 4) << 20;

@@ -9,6 +9,7 @@ import dev.logkv.tests.support.QuietLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests {@code StackOverflowError} inside a write, as runaway recursion in an application can
  * cause. The store must release its lock, stay writable and keep all acknowledged writes.
  */
+@Tag("slow")
 class StoreStackTest {
 
     private static final int THREADS = 20;

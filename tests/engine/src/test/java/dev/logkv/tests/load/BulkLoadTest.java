@@ -23,10 +23,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests bulk loads through the public API, on real files. */
+@Tag("slow")
 class BulkLoadTest {
 
     private static final Options OPTIONS =

@@ -6,9 +6,11 @@ import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link OperatorYear} for consecutive seeds; the odd ones turn compression on and off. */
+@Tag("slow")
 class OperatorYearTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.year.seed", 1);

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * first seed. A failure prints the two properties that reproduce it: {@code logkv.model.seed} and
  * {@code logkv.model.numbers}, the numbers of the operations to run.
  */
+@Tag("slow")
 class StoreModelTest {
 
     private static final long SEED = Long.getLong("logkv.model.seed", 20_260_101L);

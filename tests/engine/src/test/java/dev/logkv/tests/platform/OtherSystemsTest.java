@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +31,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * {@code -Dlogkv.systems.tests} selects the tests: {@code all}, or a regular expression for {@code
  * Class#method}.
  */
+@Tag("slow")
 class OtherSystemsTest {
 
     private static final String QUICK =

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the lock that prevents a second writer from opening a store, from the same process or
  * another. Also tests that a writer notices when its lock file is deleted.
  */
+@Tag("slow")
 class StoreLockTest {
 
     private static final byte[] KEY = {1};

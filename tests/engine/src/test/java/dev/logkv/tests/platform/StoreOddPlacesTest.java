@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests opening a store on the unusual mounts of embedded devices and containers. Each test runs a
  * child JVM in a private mount namespace. Requires root on Linux, and is skipped otherwise.
  */
+@Tag("slow")
 class StoreOddPlacesTest {
 
     @TempDir Path temp;

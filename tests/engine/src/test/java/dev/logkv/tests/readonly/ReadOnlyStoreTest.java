@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests read-only stores, mostly with a writer in the same process: refresh, snapshots, checkpoints
  * and rejected writes.
  */
+@Tag("slow")
 class ReadOnlyStoreTest {
 
     private static final int KEYS = 400;

@@ -11,12 +11,14 @@ import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Mutation tests: compiles the engine with one seeded bug at a time, and checks that a test suite
  * detects it. The same suites must pass on the unmodified engine.
  */
+@Tag("slow")
 class SeededBugTest {
 
     /**

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests {@link LogKV#headroomBytes} and {@link Batch#useDeletionReserve} on the simulated file
  * system, with a caller that withholds the puts that do not fit and so is never refused.
  */
+@Tag("slow")
 class HeadroomTest {
 
     private static final long SEED = 23;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that an in-memory store reclaims overwritten values promptly, since its files occupy
  * memory.
  */
+@Tag("slow")
 class InMemoryGarbageTest {
 
     private static final int BUDGET_BYTES = 32 << 20;

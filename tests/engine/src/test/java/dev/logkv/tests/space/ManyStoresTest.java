@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that many stores in one JVM share background threads and a memory budget, and that each
  * uses little memory and disk space.
  */
+@Tag("slow")
 class ManyStoresTest {
 
     private static final int STORES = 100;

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dlogkv.space.seeds} sets the number of runs, and {@code -Dlogkv.space.seed} the first
  * seed.
  */
+@Tag("slow")
 class SmallDeviceModelTest {
 
     private static final int SEEDS = Integer.getInteger("logkv.space.seeds", Effort.of(1, 2));

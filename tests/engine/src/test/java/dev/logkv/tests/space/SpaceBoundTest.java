@@ -4,9 +4,11 @@ import dev.logkv.build.Effort;
 import dev.logkv.tests.support.SeededCases;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the bounds on space and on rewritten bytes, over the product of {@link SpaceScenario}. */
+@Tag("slow")
 public class SpaceBoundTest {
 
     private static final long SEED = Long.getLong("logkv.bound.seed", 1);

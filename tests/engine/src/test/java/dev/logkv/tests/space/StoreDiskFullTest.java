@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests a store on a small real file system that fills up. Writes must fail with {@code
  * OutOfSpace}, lose nothing, and resume when space is freed.
  */
+@Tag("slow")
 class StoreDiskFullTest {
 
     private static final long DEVICE_BYTES = 4 << 20;

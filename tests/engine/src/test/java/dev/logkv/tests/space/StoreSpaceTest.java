@@ -39,6 +39,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests disk space use on the simulated file system: reclaiming obsolete files, space amplification
  * of the value log, and flushes, compactions and recovery on a full disk.
  */
+@Tag("slow")
 class StoreSpaceTest {
 
     private static final long SEED = 17;

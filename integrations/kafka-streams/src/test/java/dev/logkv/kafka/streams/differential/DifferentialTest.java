@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * logkv.seed} the first, and {@code logkv.shape} selects one shape. {@code logkv.steps} is the
  * number of input records in a run, more than 40.
  */
+@Tag("slow")
 class DifferentialTest {
 
     private static final int STEPS = Integer.getInteger("logkv.steps", Effort.of(50, 90));

@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import redis.clients.jedis.AbstractTransaction;
@@ -47,6 +48,7 @@ import redis.clients.jedis.Transaction;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** Uses a cluster through Jedis and Lettuce. */
+@Tag("slow")
 class JavaClientsTest extends SharedCluster {
     /** Without the filter, commands for a dead node wait until they time out. */
     private static final ClusterClientOptions AT_LEAST_ONCE =
@@ -199,7 +201,7 @@ class JavaClientsTest extends SharedCluster {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "needs -Pclients")
+    @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "suite clients")
     void clients_afterABrokenConnection_resendAWriteUnlessConfiguredNotTo() {
         for (Failover.Client client : writers()) {
             assertThat(Failover.resends(cluster, client))
@@ -237,7 +239,7 @@ class JavaClientsTest extends SharedCluster {
 
     @Test
     @Order(LAST - 1)
-    @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "needs -Pclients")
+    @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "suite clients")
     void clients_leaderTerminated_continueAndLoseNothing() {
         Failover.run(cluster, TestNode::terminate, writers()).restart();
         rebalance();

@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.fault;
 
 import dev.logkv.tests.cluster.harness.TestCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A few faults that need no privileges. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("slow")
 class LoopbackFaultTest {
     private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
 

@@ -29,12 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the retention of flushed log segments: holds that pin them, the size and age limits of
  * holds, recycling, and deletion when the disk is full.
  */
+@Tag("slow")
 class FinishedSegmentsTest {
 
     private static final long SEGMENT_BYTES = 4 << 10;

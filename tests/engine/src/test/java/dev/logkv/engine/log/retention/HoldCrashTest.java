@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * dropped and segments are deleted. Recovery must find the old or the new hold, and all of the log
  * that it pins.
  */
+@Tag("slow")
 public class HoldCrashTest {
 
     private static final int IMAGES_MAX = 12;

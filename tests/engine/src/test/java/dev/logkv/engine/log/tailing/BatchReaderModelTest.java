@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Model test of log tailing during random writes, flushes, segment recycling, power loss and
  * reopens. The reader must return every batch once, in order, and only after it is durable.
  */
+@Tag("slow")
 public class BatchReaderModelTest {
 
     private static final int STEPS = 600;
