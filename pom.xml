@@ -34,21 +34,19 @@
         <url>${logkv.url}</url>
     </scm>
 
+    <!-- Here and in the profiles, each module follows those it depends on: .mvn/fast-build.sh relies on it. -->
     <modules>
         <module>bom</module>
         <module>engine</module>
         <module>tests/testkit</module>
-        <module>tests/engine</module>
         <module>lz4</module>
+        <module>integrations/micrometer</module>
         <module>server</module>
         <module>cluster</module>
-        <module>tests/cluster</module>
         <module>lua</module>
         <module>cli</module>
         <module>integrations/kafka-streams</module>
         <module>integrations/jcache</module>
-        <module>integrations/micrometer</module>
-        <module>benchmarks</module>
     </modules>
 
     <properties>
@@ -61,6 +59,9 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+
+        <!-- Each module's build directory. ./dev and ./logkv use others, because they do not lint. -->
+        <logkv.output>target</logkv.output>
 
         <jspecify.version>1.0.1</jspecify.version>
         <picocli.version>4.7.7</picocli.version>
@@ -94,6 +95,8 @@
              StringSplitter, which suggests a library that LogKV does not use;
              UnnecessaryParentheses, because they clarify bit arithmetic. -->
         <errorprone.off>-Xep:StringSplitter:OFF -Xep:UnnecessaryParentheses:OFF</errorprone.off>
+        <!-- An option of Error Prone, with which ./dev check limits it to the changed sources. -->
+        <lint.scope/>
         <!-- ExcludedFieldAnnotations: fields that a framework injects. -->
         <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.logkv -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</nullaway.options>
 
@@ -111,6 +114,8 @@
         <locales.only/>
         <!-- The JUnit tags that the run in the default locale omits. A module can override it. -->
         <excluded.groups>${locales.only}</excluded.groups>
+        <!-- The JUnit tags that every run omits; it cannot be empty. ./dev check omits "slow". -->
+        <omitted.groups>no-such-tag</omitted.groups>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
         <!-- Short tests end before the optimizing compiler pays off. Empty for both compilers. -->
@@ -268,6 +273,7 @@
     </dependencies>
 
     <build>
+        <directory>${project.basedir}/${logkv.output}</directory>
         <!-- Omits the version from jar names in target/, so that the launcher can find them. -->
         <finalName>${project.artifactId}</finalName>
 
@@ -359,6 +365,8 @@
                                     <version>[25,)</version>
                                     <message>Maven must run on JDK 25 or newer: use ./mvnw, which finds one, or set JAVA_HOME.</message>
                                 </requireJavaVersion>
+                                <!-- A mistyped profile would otherwise skip its tests, and pass. -->
+                                <requireProfileIdsExist/>
                             </rules>
                         </configuration>
                     </execution>
@@ -371,6 +379,9 @@
                 <version>3.0.0</version>
                 <configuration>
                     <java>
+                        <includes>
+                            <include>src/*/java/**/*.java</include>
+                        </includes>
                         <googleJavaFormat>
                             <version>${google-java-format.version}</version>
                             <style>AOSP</style>
@@ -393,34 +404,7 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <version>3.14.1</version>
                 <configuration>
-                    <!-- javac runs in Maven's JVM, where it warms up only once. .mvn/jvm.config
-                         exports the compiler internals that Error Prone uses. -->
                     <proc>none</proc>
-                    <showWarnings>true</showWarnings>
-                    <compilerArgs>
-                        <!-- The exports lint is off: it warns about JSpecify annotations in the public API,
-                             but users can load the classes without them. -->
-                        <arg>-Xlint:all,-exports</arg>
-                        <arg>-Werror</arg>
-                        <arg>-XDcompilePolicy=simple</arg>
-                        <arg>--should-stop=ifError=FLOW</arg>
-                    </compilerArgs>
-                    <!-- javac requires each as a single argument on one line. Tests get only the
-                         error-level checks, because the others would double their compile time. -->
-                    <compilerArgument>-Xplugin:ErrorProne ${errorprone.off} ${nullaway.options}</compilerArgument>
-                    <testCompilerArgument>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</testCompilerArgument>
-                    <annotationProcessorPaths>
-                        <path>
-                            <groupId>com.google.errorprone</groupId>
-                            <artifactId>error_prone_core</artifactId>
-                            <version>${errorprone.version}</version>
-                        </path>
-                        <path>
-                            <groupId>com.uber.nullaway</groupId>
-                            <artifactId>nullaway</artifactId>
-                            <version>${nullaway.version}</version>
-                        </path>
-                    </annotationProcessorPaths>
                 </configuration>
                 <executions>
                     <execution>
@@ -500,7 +484,7 @@
                     <execution>
                         <id>default-test</id>
                         <configuration>
-                            <excludedGroups>${excluded.groups}</excludedGroups>
+                            <excludedGroups>${excluded.groups},${omitted.groups}</excludedGroups>
                         </configuration>
                     </execution>
                     <execution>
@@ -513,6 +497,8 @@
                         <configuration>
                             <skip>${locales.skip}</skip>
                             <groups>${locales.groups}</groups>
+                            <excludedGroups>${omitted.groups}</excludedGroups>
+                            <failIfNoTests>false</failIfNoTests>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                             <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
                             <environmentVariables>
@@ -526,6 +512,83 @@
     </build>
 
     <profiles>
+        <!-- javac's warnings, Error Prone and NullAway. -->
+        <profile>
+            <id>lint</id>
+            <activation>
+                <property>
+                    <name>!lint.skip</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <!-- javac runs in Maven's JVM, where it warms up only once. .mvn/jvm.config
+                                 exports the compiler internals that Error Prone uses. -->
+                            <showWarnings>true</showWarnings>
+                            <compilerArgs>
+                                <!-- The exports lint is off: it warns about JSpecify annotations in the public API,
+                                     but users can load the classes without them. -->
+                                <arg>-Xlint:all,-exports</arg>
+                                <arg>-Werror</arg>
+                                <arg>-XDcompilePolicy=simple</arg>
+                                <arg>--should-stop=ifError=FLOW</arg>
+                            </compilerArgs>
+                            <!-- javac requires each as a single argument on one line. Tests get only the
+                                 error-level checks, because the others would double their compile time. -->
+                            <compilerArgument>-Xplugin:ErrorProne ${errorprone.off} ${nullaway.options} ${lint.scope}</compilerArgument>
+                            <testCompilerArgument>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF ${lint.scope}</testCompilerArgument>
+                            <annotationProcessorPaths>
+                                <path>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${errorprone.version}</version>
+                                </path>
+                                <path>
+                                    <groupId>com.uber.nullaway</groupId>
+                                    <artifactId>nullaway</artifactId>
+                                    <version>${nullaway.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- The modules that publish nothing, which installing the libraries does not need. -->
+        <profile>
+            <id>unpublished</id>
+            <activation>
+                <property>
+                    <name>skipTests</name>
+                    <value>!true</value>
+                </property>
+            </activation>
+            <modules>
+                <module>tests/engine</module>
+                <module>tests/cluster</module>
+                <module>benchmarks</module>
+            </modules>
+        </profile>
+        <!-- ./dev marks the modules that it builds only as dependencies. -->
+        <profile>
+            <id>skip-tests</id>
+            <activation>
+                <property>
+                    <name>logkv.output</name>
+                    <value>target/dev</value>
+                </property>
+                <file>
+                    <exists>${basedir}/target/dev/skip-tests</exists>
+                </file>
+            </activation>
+            <properties>
+                <skipTests>true</skipTests>
+            </properties>
+        </profile>
         <!-- Many tests provoke warnings. Unless -Dtest selects tests, their output goes to
              target/surefire-reports instead of the console. -->
         <profile>
@@ -539,18 +602,6 @@
                 <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
                 <!-- A whole build runs these once, in the locales that are harder to pass in. -->
                 <locales.only>text</locales.only>
-            </properties>
-        </profile>
-        <!-- With -Dlocales.skip, every test runs in the default locale. -->
-        <profile>
-            <id>default-locale</id>
-            <activation>
-                <property>
-                    <name>locales.skip</name>
-                </property>
-            </activation>
-            <properties>
-                <locales.only/>
             </properties>
         </profile>
         <!-- The large counts of every suite, see docs/testing.md. Modules add their own. -->
@@ -736,25 +787,12 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Runs only the status page's tests in Chromium. See docs/status-page.md. -->
-        <profile>
-            <id>browser</id>
-            <properties>
-                <test>BrowserTest</test>
-                <test.jvm.args>-Dlogkv.browser=true</test.jvm.args>
-                <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-            </properties>
-        </profile>
-        <!-- Runs only the tests of real libraries, which need other programs. See docs/applications.md. -->
+        <!-- The tests of real libraries, which need other programs. See docs/applications.md. -->
         <profile>
             <id>applications</id>
             <modules>
                 <module>tests/applications</module>
             </modules>
-            <properties>
-                <test>dev.logkv.tests.applications.*Test</test>
-                <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-            </properties>
         </profile>
         <!-- Packages the CLI as an archive and a Debian package, in distribution/target. -->
         <profile>
@@ -768,6 +806,7 @@
         <profile>
             <id>benchmarks</id>
             <modules>
+                <module>benchmarks</module>
                 <module>benchmarks/peers</module>
                 <module>benchmarks/micro</module>
             </modules>

@@ -4,16 +4,25 @@
 root=$here
 parts=$root/.mvn
 program=javac
+output=target/launcher # each module's build directory
 state=$root/cli/target
 
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
-# The module path and the sources to watch are derived from this list. lz4 is for compressed tables.
-jars='engine/target/logkv.jar lz4/target/logkv-lz4.jar integrations/micrometer/target/logkv-micrometer.jar
-    server/target/logkv-server.jar cluster/target/logkv-cluster.jar lua/target/logkv-lua.jar
-    cli/target/logkv-cli.jar'
+# The module path and the sources to watch are derived from these lists. lz4 is for compressed tables, and
+# the command line compiles against the server. Only cluster nodes and scripts need the extensions.
+core_jars="engine/$output/logkv.jar lz4/$output/logkv-lz4.jar
+    integrations/micrometer/$output/logkv-micrometer.jar server/$output/logkv-server.jar cli/$output/logkv-cli.jar"
+extension_jars="cluster/$output/logkv-cluster.jar lua/$output/logkv-lua.jar"
+all_jars="$core_jars $extension_jars"
 
-lib=$state/lib              # third-party libraries
-stamp=$state/launcher.stamp # has the start time of the last successful build
+lib=$root/cli/$output/lib # third-party libraries
+core_stamp=$state/launcher-core.stamp # has the start time of the last successful build of those jars
+all_stamp=$state/launcher-all.stamp
+if [ "$needs" = node ] || [ -n "$scripts" ]; then
+    extent=all jars=$all_jars stamp=$all_stamp
+else
+    extent=core jars=$core_jars stamp=$core_stamp
+fi
 
 own_jars=
 for jar in $jars; do
@@ -27,13 +36,14 @@ is_built() {
     [ -d "$lib" ]
 }
 
-# Succeeds if no POM or source is newer than file $1. Directories count too, because adding or removing
-# a file changes their modification time.
+# Succeeds if no POM or source of the jars $2 is newer than file $1. Directories count too, because adding
+# or removing a file changes their modification time.
 is_newest() {
     reference=$1
+    watched=$2
     [ -f "$reference" ] || return 1
     set -- "$root/pom.xml"
-    for jar in $jars; do
+    for jar in $watched; do
         module=$root/${jar%/target/*}
         set -- "$@" "$module/pom.xml" "$module/src/main"
     done
@@ -41,39 +51,47 @@ is_newest() {
 }
 
 up_to_date() {
-    is_built && is_newest "$stamp"
+    is_built && is_newest "$stamp" "$jars"
 }
 
-# Reuses the jars of a manual Maven build. The first file that Maven writes marks the start of that
+# Deletes the old jars instead of overwriting them: a running JVM may still have them open.
+discard_jars() {
+    rm -rf "$core_stamp" "$all_stamp" "$lib" "$cache" "$cache_to_get"
+    for jar in $all_jars; do
+        rm -f "$root/$jar"
+    done
+}
+
+# Copies the jars of a manual Maven build. The first file that Maven writes marks the start of that
 # build: no source may be newer than it, and every jar must be.
 take_build() {
     begun=$root/target/published-pom.xml
-    is_built && is_newest "$begun" || return 1
-    for jar in $jars; do
-        [ "$root/$jar" -nt "$begun" ] || return 1
+    [ -d "$root/cli/target/lib" ] && is_newest "$begun" "$all_jars" || return 1
+    for jar in $all_jars; do
+        [ "$root/${jar%/*/*}/${jar##*/}" -nt "$begun" ] || return 1
     done
-    rm -f "$cache" "$cache_to_get"
+    discard_jars
+    for jar in $all_jars; do
+        mkdir -p "$root/${jar%/*}" && cp "$root/${jar%/*/*}/${jar##*/}" "$root/$jar" || return 1
+    done
+    cp -R "$root/cli/target/lib" "$lib" || return 1
     # Also a smoke test: it can fail if libraries from an earlier build remain next to the new ones.
     make_caches >/dev/null 2>&1 </dev/null || return 1
-    touch -r "$begun" "$stamp"
+    touch -r "$begun" "$core_stamp" "$all_stamp"
 }
 
 build() {
-    echo "logkv: building ..." >&2
+    echo "logkv: building; the first build also downloads Maven and the libraries" >&2
     log=$(mktemp "${TMPDIR:-/tmp}/logkv-build.XXXXXX")
     before=$(mktemp "${TMPDIR:-/tmp}/logkv-stamp.XXXXXX")
-    # Delete the old jars instead of overwriting them: a running JVM may still have them open.
-    for jar in $jars; do
-        rm -f "$root/$jar"
-    done
-    rm -rf "$lib" "$cache" "$cache_to_get"
-    # Run in the root, because Maven looks for .mvn from its working directory. Tests and the format
-    # check are left to 'verify'. No -q, which would hide the warnings that fail a compilation.
-    if (cd "$root" && ./mvnw -B -DskipTests -Dmaven.test.skip=true -Dspotless.check.skip=true \
-        -pl cli -am package) >"$log" 2>&1 </dev/null; then
+    # Adding the extensions leaves the other jars in place.
+    is_newest "$core_stamp" "$all_jars" || discard_jars
+    package </dev/null 2>&1 | tee "$log" | show_progress >&2
+    if grep -q '^logkv: packaged$' "$log"; then
+        echo "logkv: preparing a fast start" >&2
         make_caches >/dev/null 2>&1 </dev/null || :
         # Stamp the start time, so that edits made during the build trigger another one.
-        touch -r "$before" "$stamp"
+        touch -r "$before" "$core_stamp" "$stamp"
         rm -f "$log" "$before"
     else
         grep -v '^\[INFO\]' "$log" >&2
@@ -81,6 +99,25 @@ build() {
         echo "logkv: the build failed, see above" >&2
         return 1
     fi
+}
+
+# Tests, format and lint are left to 'verify'. The last line reports success, which a pipe would lose.
+package() (
+    cd "$root" && . "$parts/fast-build.sh" &&
+        fast_maven "$output" -Dlint.skip -Dmaven.test.skip=true -Dtestkit.skip=true "-Dlogkv.launcher=$extent" \
+            -pl cli -am package && printf '\nlogkv: packaged\n'
+)
+
+show_progress() {
+    while IFS= read -r line; do
+        case $line in
+        *' @ logkv-testkit ---') ;;
+        *'(default-compile) @ '*' ---')
+            line=${line##* @ }
+            echo "logkv: compiling ${line% ---}"
+            ;;
+        esac
+    done
 }
 
 prepare() {

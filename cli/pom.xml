@@ -37,23 +37,11 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-server</artifactId>
         </dependency>
-        <!-- For nodes of a cluster only. Ratis logs through SLF4J, and that through the JDK. -->
-        <dependency>
-            <groupId>dev.logkv</groupId>
-            <artifactId>logkv-cluster</artifactId>
-            <version>${project.version}</version>
-            <scope>runtime</scope>
-        </dependency>
+        <!-- Ratis and Jedis log through SLF4J, and that through the JDK. -->
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-jdk14</artifactId>
             <version>${slf4j.version}</version>
-            <scope>runtime</scope>
-        </dependency>
-        <!-- For scripts only. -->
-        <dependency>
-            <groupId>dev.logkv</groupId>
-            <artifactId>logkv-lua</artifactId>
             <scope>runtime</scope>
         </dependency>
         <!-- For 'migrate' only, which uses the plain connection: no pools, JSON or tokens. -->
@@ -138,16 +126,38 @@
                     </execution>
                 </executions>
             </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+                <configuration>
+                    <embedBuildProfileDependencies>true</embedBuildProfileDependencies>
+                </configuration>
+            </plugin>
         </plugins>
     </build>
 
     <profiles>
-        <!-- Enables the migrations from and to redis-server, which must be on the PATH. -->
+        <!-- Cluster nodes and scripts. The launcher builds without them until a command needs one. -->
         <profile>
-            <id>redis</id>
-            <properties>
-                <test.jvm.args>-Dlogkv.redis=true -Dlogkv.test.timeoutSeconds=600</test.jvm.args>
-            </properties>
+            <id>server-extensions</id>
+            <activation>
+                <property>
+                    <name>logkv.launcher</name>
+                    <value>!core</value>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>dev.logkv</groupId>
+                    <artifactId>logkv-cluster</artifactId>
+                    <scope>runtime</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.logkv</groupId>
+                    <artifactId>logkv-lua</artifactId>
+                    <scope>runtime</scope>
+                </dependency>
+            </dependencies>
         </profile>
     </profiles>
 </project>

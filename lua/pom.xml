@@ -16,8 +16,7 @@
 
     <properties>
         <!-- The stack size is that of the server's threads. -->
-        <lua.jvm.args>--enable-native-access=ALL-UNNAMED -Xss8m</lua.jvm.args>
-        <test.jvm.args>${lua.jvm.args}</test.jvm.args>
+        <test.jvm.args>--enable-native-access=ALL-UNNAMED -Xss8m</test.jvm.args>
     </properties>
 
     <!-- No module descriptor: the native libraries are resources of a jar that is not a module. -->
@@ -64,15 +63,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <!-- Enables the comparisons with redis-server. See docs/testing.md for what they need. -->
-        <profile>
-            <id>redis</id>
-            <properties>
-                <test.jit/>
-                <test.jvm.args>${lua.jvm.args} -Dlogkv.redis=true -Dlogkv.test.timeoutSeconds=3600</test.jvm.args>
-            </properties>
-        </profile>
-    </profiles>
 </project>

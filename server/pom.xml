@@ -137,15 +137,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <!-- Enables the comparisons with redis-server. See docs/testing.md for what they need. -->
-        <profile>
-            <id>redis</id>
-            <properties>
-                <test.jit/>
-                <test.jvm.args>-Dlogkv.redis=true -Dlogkv.test.timeoutSeconds=3600</test.jvm.args>
-            </properties>
-        </profile>
-    </profiles>
 </project>

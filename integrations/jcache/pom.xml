@@ -109,17 +109,6 @@
                     </archive>
                 </configuration>
             </plugin>
-            <plugin>
-                <groupId>com.diffplug.spotless</groupId>
-                <artifactId>spotless-maven-plugin</artifactId>
-                <configuration>
-                    <java>
-                        <includes>
-                            <include>src/*/java/**/*.java</include>
-                        </includes>
-                    </java>
-                </configuration>
-            </plugin>
         </plugins>
     </build>
 

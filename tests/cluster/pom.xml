@@ -48,35 +48,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <profiles>
-        <!-- Faults of every kind in Linux namespaces, and the seeded bugs. See docs/testing.md. -->
-        <profile>
-            <id>faults</id>
-            <properties>
-                <logkv.cluster.faults>500</logkv.cluster.faults>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <logkv.cluster.faults>${logkv.cluster.faults}</logkv.cluster.faults>
-                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <!-- More clients, on one shard and on six. See docs/testing.md for what they need. -->
-        <profile>
-            <id>clients</id>
-            <properties>
-                <test.jvm.args>-Dlogkv.clients=true -Dlogkv.test.timeoutSeconds=600</test.jvm.args>
-            </properties>
-        </profile>
-    </profiles>
 </project>

@@ -20,6 +20,9 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- The launcher sets this. Maven includes test dependencies even in a build without tests. -->
+        <testkit.skip>false</testkit.skip>
+        <maven.main.skip>${testkit.skip}</maven.main.skip>
         <!-- Binds simulated mappings to their arenas. ALL-UNNAMED covers the class path. -->
         <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>

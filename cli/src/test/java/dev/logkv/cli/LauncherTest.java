@@ -25,23 +25,30 @@ class LauncherTest {
 
     private static final List<String> JARS =
             List.of(
-                    "engine/target/logkv.jar",
-                    "lz4/target/logkv-lz4.jar",
-                    "integrations/micrometer/target/logkv-micrometer.jar",
-                    "server/target/logkv-server.jar",
-                    "cli/target/logkv-cli.jar");
+                    "engine/target/launcher/logkv.jar",
+                    "lz4/target/launcher/logkv-lz4.jar",
+                    "integrations/micrometer/target/launcher/logkv-micrometer.jar",
+                    "server/target/launcher/logkv-server.jar",
+                    "cli/target/launcher/logkv-cli.jar");
 
     private static final List<String> LIBRARIES =
-            List.of("cli/target/lib/picocli-4.jar", "cli/target/lib/netty-common-4.jar");
+            List.of(
+                    "cli/target/launcher/lib/picocli-4.jar",
+                    "cli/target/launcher/lib/netty-common-4.jar");
 
     private static final List<String> NODE_JARS =
             List.of(
-                    "cluster/target/logkv-cluster.jar",
-                    "cli/target/lib/ratis-server-3.jar",
-                    "cli/target/lib/slf4j-api-2.jar");
+                    "cluster/target/launcher/logkv-cluster.jar",
+                    "cli/target/launcher/lib/ratis-server-3.jar",
+                    "cli/target/launcher/lib/slf4j-api-2.jar");
 
     private static final List<String> SCRIPT_JARS =
-            List.of("lua/target/logkv-lua.jar", "cli/target/lib/infinispan-lua51-platform-1.jar");
+            List.of(
+                    "lua/target/launcher/logkv-lua.jar",
+                    "cli/target/launcher/lib/infinispan-lua51-platform-1.jar");
+
+    private static final List<String> STAMPS =
+            List.of("cli/target/launcher-core.stamp", "cli/target/launcher-all.stamp");
 
     private Path checkout;
 
@@ -51,7 +58,8 @@ class LauncherTest {
         Path given = Path.of(System.getProperty("logkv.root", ".."));
         Files.createDirectories(checkout.resolve(".mvn"));
         Files.copy(given.resolve("logkv"), checkout.resolve("logkv"));
-        for (String part : List.of(".mvn/checkout.sh", ".mvn/utf8-locale.sh")) {
+        for (String part :
+                List.of(".mvn/checkout.sh", ".mvn/fast-build.sh", ".mvn/utf8-locale.sh")) {
             Files.copy(given.resolve(part), checkout.resolve(part));
         }
         for (String jar : JARS) {
@@ -61,7 +69,9 @@ class LauncherTest {
                 Stream.of(LIBRARIES, NODE_JARS, SCRIPT_JARS).flatMap(List::stream).toList()) {
             create(checkout.resolve(jar), "");
         }
-        create(checkout.resolve("cli/target/launcher.stamp"), "");
+        for (String stamp : STAMPS) {
+            create(checkout.resolve(stamp), "");
+        }
         installJdk("jdk");
     }
 
@@ -72,10 +82,10 @@ class LauncherTest {
         assertThat(arguments).endsWith("get", "serve", "a b");
         assertThat(modulePath(arguments))
                 .containsExactlyInAnyOrder(
-                        "engine/target/logkv.jar",
-                        "lz4/target/logkv-lz4.jar",
-                        "cli/target/logkv-cli.jar",
-                        "cli/target/lib/picocli-4.jar");
+                        "engine/target/launcher/logkv.jar",
+                        "lz4/target/launcher/logkv-lz4.jar",
+                        "cli/target/launcher/logkv-cli.jar",
+                        "cli/target/launcher/lib/picocli-4.jar");
     }
 
     @Test
@@ -132,13 +142,14 @@ class LauncherTest {
 
     @Test
     void jedis_isOnlyForMigrate() throws Exception {
-        String jedis = "cli/target/lib/jedis-8.jar";
+        String jedis = "cli/target/launcher/lib/jedis-8.jar";
         create(checkout.resolve(jedis), "");
 
         List<String> arguments = run(Map.of(), "--debug", "migrate");
 
         assertThat(modulePath(arguments)).containsAll(JARS).contains(jedis);
-        assertThat(entries(arguments, "-cp")).containsExactly("cli/target/lib/slf4j-api-2.jar");
+        assertThat(entries(arguments, "-cp"))
+                .containsExactly("cli/target/launcher/lib/slf4j-api-2.jar");
         assertThat(modulePath(run(Map.of(), "serve", "d"))).doesNotContain(jedis);
     }
 
@@ -171,22 +182,66 @@ class LauncherTest {
 
     @Test
     void jars_thatMavenBuiltByHand_areTaken_unlessASourceIsNewer() throws Exception {
-        Files.delete(checkout.resolve("cli/target/launcher.stamp"));
-        create(checkout.resolve("mvnw"), "#!/bin/sh\necho no build here\nexit 1\n");
-        assertThat(checkout.resolve("mvnw").toFile().setExecutable(true)).isTrue();
+        deleteStamps();
+        installMaven("echo no build here; exit 1");
         age(create(checkout.resolve("pom.xml"), ""), 30);
         age(create(checkout.resolve("target/published-pom.xml"), ""), 20);
-        for (String jar : JARS) {
-            age(checkout.resolve(jar), 10);
+        for (String jar :
+                Stream.of(JARS, LIBRARIES, NODE_JARS, SCRIPT_JARS).flatMap(List::stream).toList()) {
+            age(create(checkout.resolve(jar.replace("/launcher/", "/")), "by hand"), 10);
         }
-        age(checkout.resolve(NODE_JARS.getFirst()), 10);
 
         assertThat(run(Map.of(), "get", "a")).endsWith("get", "a");
+        assertThat(run(Map.of(), "serve", "--scripts")).endsWith("serve", "--scripts");
+        assertThat(checkout.resolve(JARS.getFirst())).hasContent("by hand");
+        assertThat(checkout.resolve(LIBRARIES.getFirst())).hasContent("by hand");
 
-        Files.delete(checkout.resolve("cli/target/launcher.stamp"));
+        deleteStamps();
         age(checkout.resolve("pom.xml"), 15);
         assertThat(start(Map.of(), "get", "a")).isEqualTo(1);
         assertThat(Files.readString(temp.resolve("out"))).contains("no build here");
+    }
+
+    @Test
+    void build_omitsTheExtensions_untilACommandNeedsThem() throws Exception {
+        deleteStamps();
+        age(create(checkout.resolve("pom.xml"), ""), 30);
+        installMaven(
+                """
+                echo "$*" >>calls
+                echo '[INFO] --- compiler:3:compile (default-compile) @ logkv-cli ---'
+                mkdir -p cli/target/launcher/lib
+                for jar in %s; do [ -f $jar ] || echo "$*" >$jar; done
+                case $* in *launcher=all*) touch %s %s ;; esac
+                """
+                        .formatted(
+                                String.join(" ", JARS),
+                                NODE_JARS.getFirst(),
+                                SCRIPT_JARS.getFirst()));
+
+        assertThat(run(Map.of(), "demo")).contains("logkv: compiling logkv-cli");
+        for (String command : List.of("serve d", "demo --cluster", "serve --scripts", "get a")) {
+            run(Map.of(), words(command));
+        }
+
+        assertThat(Files.readAllLines(checkout.resolve("calls")))
+                .allMatch(call -> call.contains("-Dlint.skip"))
+                .allMatch(call -> call.contains("-Dlogkv.output=target/launcher"))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("-Dlogkv.launcher=core"),
+                        second -> assertThat(second).contains("-Dlogkv.launcher=all"));
+        assertThat(checkout.resolve(JARS.getFirst())).content().contains("launcher=core");
+    }
+
+    private void installMaven(String script) throws IOException {
+        Path maven = create(checkout.resolve("mvnw"), "#!/bin/sh\n" + script);
+        assertThat(maven.toFile().setExecutable(true)).isTrue();
+    }
+
+    private void deleteStamps() throws IOException {
+        for (String stamp : STAMPS) {
+            Files.delete(checkout.resolve(stamp));
+        }
     }
 
     private static void age(Path file, long seconds) throws IOException {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares scripts on LogKV and on {@code redis-server}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+@EnabledIfSystemProperty(
+        named = "logkv.redis",
+        matches = "true",
+        disabledReason = "suite redis-suite")
 class RedisScriptsTest {
     private static final ServerOptions OPTIONS =
             ServerOptions.builder().port(0).scripts(true).build();

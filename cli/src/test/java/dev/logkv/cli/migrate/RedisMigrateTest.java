@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code migrate} from and to {@code redis-server}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
 class RedisMigrateTest {
 
     @RegisterExtension final Servers servers = new Servers();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares categories and permissions with those of {@code redis-server}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
 class RedisAclTest {
     private static final long SEED = Long.getLong("logkv.redis.seed", 1);
     private static final int REQUESTS = 100_000;

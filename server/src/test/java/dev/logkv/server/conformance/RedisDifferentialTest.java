@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the keyspace notifications and the data. LogKV is restarted after each session of commands, and
  * the sessions alternate between RESP2 and RESP3.
  */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
 class RedisDifferentialTest {
     private static final long SEED = Long.getLong("logkv.redis.seed", 1);
     private static final long COMMANDS = Long.getLong("logkv.redis.commands", 1_000_000);

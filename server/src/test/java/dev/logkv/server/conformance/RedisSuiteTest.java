@@ -9,7 +9,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the units of Redis's suite that need no scripts; see {@link SuiteComparison}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "needs -Predis")
+@EnabledIfSystemProperty(
+        named = "logkv.redis",
+        matches = "true",
+        disabledReason = "suite redis-suite")
 class RedisSuiteTest {
     private static final String UNITS =
             "type/string,type/incr,expire,keyspace,scan,multi,protocol,quit,pubsub,type/hash,type/set,type/zset,type/list,type/stream,type/stream-cgroups";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledIfSystemProperty(
         named = "logkv.browser",
         matches = "true",
-        disabledReason = "needs -Pbrowser")
+        disabledReason = "suite browser")
 class BrowserTest {
     private static final String SCRIPT = "<script>window.ran=1</script>";
     private static final String IMAGE = "<img/src=x/onerror=window.ran=1>";

@@ -24,8 +24,8 @@ public final class CrashFailure extends AssertionError {
                workload '%s', seed %s, image %s, before %s: %s
                  actions:
                %s
-                 again: ./mvnw test -pl tests/engine -am -Dtest=CrashTest -Dsurefire.failIfNoSpecifiedTests=false \
-               -Dlogkv.crash.workload=%s -Dlogkv.crash.seed=%s '-Dlogkv.crash.image=%s'"""
+                 again: ./dev test CrashTest \
+               '-Dlogkv.crash.workload=%s' -Dlogkv.crash.seed=%s '-Dlogkv.crash.image=%s'"""
                 .formatted(
                         workload.name(),
                         workload.seed(),

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(
         named = SharedCluster.PROFILE,
         matches = "true",
-        disabledReason = "needs -Pclients")
+        disabledReason = "suite clients")
 class ClientProgramsTest extends SharedCluster {
     private static final String IOREDIS = "ioredis@6.2.0";
 

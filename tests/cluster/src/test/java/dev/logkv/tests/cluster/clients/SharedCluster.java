@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("shardCounts")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class SharedCluster {
-    /** The system property that the profile {@code clients} sets. */
+    /** The system property that the suite {@code clients} sets. */
     static final String PROFILE = "logkv.clients";
 
     /** The order of a test that stops a node, which is after the others. */

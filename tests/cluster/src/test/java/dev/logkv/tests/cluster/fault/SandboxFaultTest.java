@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Many faults of all kinds, in a {@link Sandbox}. The profile {@code faults} enables it. */
+/** Many faults of all kinds, in a {@link Sandbox}. The suite {@code faults} enables it. */
 @EnabledIfSystemProperty(named = "logkv.cluster.faults", matches = "\\d+")
 class SandboxFaultTest {
     private static final int COUNT = Integer.getInteger("logkv.cluster.faults", 0);

@@ -1,0 +1,179 @@
+package dev.logkv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code ./dev} in a small checkout, with a fake Maven that prints its arguments. */
+@DisabledOnOs(OS.WINDOWS) // a shell script
+class DevScriptTest {
+
+    private static final Path ROOT = Path.of(System.getProperty("logkv.root", ".."));
+    private static final List<String> MODULES = List.of("engine", "server", "tests/engine");
+
+    @TempDir Path temp;
+
+    private Path checkout;
+
+    private record Result(int status, String output) {}
+
+    @BeforeEach
+    void createCheckout() throws IOException {
+        checkout = temp.resolve("a checkout");
+        for (String script : List.of("dev", ".mvn/fast-build.sh")) {
+            create(script, Files.readString(ROOT.resolve(script)));
+        }
+        create(".mvn/find-jdk25.sh", "echo /jdk");
+        create(".gitignore", "target/");
+        installMaven("echo \"maven $*\"");
+        var pom = new StringBuilder();
+        for (String module : MODULES) {
+            pom.append("<module>").append(module).append("</module>\n");
+            create(module + "/pom.xml", "");
+            create(module + "/src/main/java/Main.java", "");
+        }
+        create("pom.xml", pom.toString());
+        create("engine/src/test/java/style/RuleTest.java", "");
+        create("server/src/test/java/a/KillTest.java", "");
+        create("server/src/test/java/a/BrowserTest.java", "");
+        create("tests/engine/src/test/java/b/KillTest.java", "");
+    }
+
+    @Test
+    void test_ofAMethod_runsOnlyItsModule_withTheOptions() throws Exception {
+        Result result = dev("test", "a.KillTest#put", "-Dseed=a b");
+
+        assertThat(result.status).isZero();
+        assertThat(result.output)
+                .contains("-pl server -am", "-Dtest=a/KillTest#put", "-Dseed=a b", "-Dlint.skip");
+        assertThat(checkout.resolve("engine/target/dev/skip-tests")).exists();
+        assertThat(checkout.resolve("server/target/dev/skip-tests")).doesNotExist();
+    }
+
+    @Test
+    void test_unknownOrAmbiguous_namesTheCandidates() throws Exception {
+        for (String name : List.of("KillTest", "kill")) {
+            Result result = dev("test", name);
+
+            assertThat(result.status).isEqualTo(2);
+            assertThat(result.output).contains("a.KillTest", "b.KillTest").doesNotContain("maven");
+        }
+        assertThat(dev("test", "*KillTest").output).contains("-pl server,tests/engine -am");
+    }
+
+    @Test
+    void test_thatFails_showsTheFailure() throws Exception {
+        installMaven("echo '[INFO] routine'; echo '[ERROR] expected 1'; exit 1");
+
+        assertThat(dev("test", "RuleTest")).isEqualTo(new Result(1, "[ERROR] expected 1\n"));
+    }
+
+    @Test
+    void test_afterAChange_discardsTheClassesThatMayDependOnIt() throws Exception {
+        dev("test", "RuleTest");
+        Path engine = create("engine/target/dev/classes/A.class", "");
+        Path server = create("server/target/dev/classes/A.class", "");
+        Path serverTest = create("server/target/dev/test-classes/A.class", "");
+
+        Files.delete(checkout.resolve("server/src/test/java/a/KillTest.java"));
+        dev("test", "RuleTest");
+        assertThat(List.of(engine, server, serverTest))
+                .filteredOn(Files::exists)
+                .containsExactly(engine, server);
+
+        create("engine/src/main/java/Main.java", "another constant");
+        dev("test", "RuleTest");
+        assertThat(List.of(engine, server)).noneMatch(Files::exists);
+    }
+
+    @Test
+    void suite_withoutWhatItNeeds_saysSo() throws Exception {
+        Result result = dev("suite", "redis-suite");
+
+        assertThat(result.status).isEqualTo(2);
+        assertThat(result.output).contains("needs", "the option -Dlogkv.redis.source");
+        assertThat(dev("suite", "crush").output).contains("no suite is named 'crush'", "crash");
+    }
+
+    @Test
+    void suite_runsAllModules_orTheNamedTest() throws Exception {
+        assertThat(dev("suite", "crash").output).contains("-Pcrash").doesNotContain("-pl");
+        assertThat(dev("suite", "crash", "RuleTest").output).contains("-Pcrash", "-pl engine -am");
+    }
+
+    @Test
+    void check_lintsAndTestsTheChangedModules() throws Exception {
+        Assumptions.assumeTrue(shell("command -v git").status == 0, "needs Git");
+        String commit =
+                "git add . && git -c user.name=a -c user.email=a -c commit.gpgSign=false commit -m a";
+        assertThat(shell("git init && git checkout -B main && " + commit).status).isZero();
+        assertThat(dev("check").output).contains("no module has changed");
+
+        create("server/src/test/java/a/NewTest.java", "");
+        assertThat(dev("check").output)
+                .contains("-pl server spotless:apply", "-pl server -am", "(server/src/test)")
+                .contains("-Domitted.groups=slow", "-Dtest=style/*Test");
+
+        create("engine/src/main/java/Main.java", "changed");
+        assertThat(shell("git checkout -b topic && " + commit).status).isZero();
+        assertThat(dev("check").output)
+                .contains("-pl engine,server,tests/engine -am", "(engine/src/main|server/src/test)")
+                .doesNotContain("-Dlint.skip");
+    }
+
+    /** The scripts take the order of the modules for the order of their dependencies. */
+    @Test
+    void modules_ofTheProject_followTheirDependencies() throws IOException {
+        List<String> built = new ArrayList<>();
+        List<String> modules = matches("<module>(.*)</module>", ROOT.resolve("pom.xml"));
+        for (String module : modules.stream().distinct().filter(m -> !m.equals("bom")).toList()) {
+            List<String> ids =
+                    matches("<artifactId>(logkv.*)</", ROOT.resolve(module).resolve("pom.xml"));
+
+            built.add(ids.get(1)); // the first is the parent
+            assertThat(built).as(module).containsAll(ids.subList(1, ids.size()));
+        }
+    }
+
+    private static List<String> matches(String regex, Path file) throws IOException {
+        List<MatchResult> found =
+                Pattern.compile(regex).matcher(Files.readString(file)).results().toList();
+        return found.stream().map(match -> match.group(1)).toList();
+    }
+
+    private void installMaven(String script) throws IOException {
+        assertThat(create("mvnw", "#!/bin/sh\n" + script).toFile().setExecutable(true)).isTrue();
+    }
+
+    private Result dev(String... arguments) throws IOException, InterruptedException {
+        return shell("sh ./dev '" + String.join("' '", arguments) + "'");
+    }
+
+    private Result shell(String command) throws IOException, InterruptedException {
+        Path output = temp.resolve("out");
+        var builder = new ProcessBuilder("/bin/sh", "-c", command).directory(checkout.toFile());
+        // In a Git hook, these would lead to the real repository.
+        builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
+        int status =
+                builder.redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor();
+        return new Result(status, Files.readString(output));
+    }
+
+    private Path create(String name, String content) throws IOException {
+        Path file = checkout.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, content);
+    }
+}
