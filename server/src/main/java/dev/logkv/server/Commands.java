@@ -20,27 +20,16 @@ import dev.logkv.server.control.ScriptCommands;
 import dev.logkv.server.control.ServerCommands;
 import dev.logkv.server.control.TrackingCommands;
 import dev.logkv.server.control.TransactionCommands;
-import dev.logkv.server.data.BitCommands;
-import dev.logkv.server.data.BucketCommands;
-import dev.logkv.server.data.DatabaseCommands;
-import dev.logkv.server.data.ExpiryCommands;
-import dev.logkv.server.data.HashCommands;
-import dev.logkv.server.data.KeyCommands;
-import dev.logkv.server.data.ListCommands;
-import dev.logkv.server.data.MemoryCommand;
-import dev.logkv.server.data.QueueCommands;
-import dev.logkv.server.data.SetCommands;
-import dev.logkv.server.data.SortCommand;
-import dev.logkv.server.data.SortedSetCommands;
-import dev.logkv.server.data.StreamClaims;
-import dev.logkv.server.data.StreamCommands;
-import dev.logkv.server.data.StreamGroupCommands;
-import dev.logkv.server.data.StreamPendingCommands;
-import dev.logkv.server.data.StreamReads;
-import dev.logkv.server.data.StreamReports;
-import dev.logkv.server.data.StringCommands;
 import dev.logkv.server.executor.Executor;
-import dev.logkv.server.type.StreamNodeLimits;
+import dev.logkv.server.type.bucket.BucketCommands;
+import dev.logkv.server.type.generic.KeyCommands;
+import dev.logkv.server.type.hash.HashCommands;
+import dev.logkv.server.type.list.ListCommands;
+import dev.logkv.server.type.set.SetCommands;
+import dev.logkv.server.type.stream.StreamCommands;
+import dev.logkv.server.type.stream.StreamNodeLimits;
+import dev.logkv.server.type.string.StringCommands;
+import dev.logkv.server.type.zset.SortedSetCommands;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -105,28 +94,13 @@ final class Commands {
             ClusterCommands.declareDisabled(table);
         }
 
-        DatabaseCommands.declare(table);
         KeyCommands.declare(table);
-        MemoryCommand.declare(table);
-        ExpiryCommands.declare(table);
-        SortCommand.declare(table);
         StringCommands.declare(table);
-        BitCommands.declare(table);
-
         HashCommands.declare(table);
         SetCommands.declare(table);
-
-        QueueCommands.declare(table);
         ListCommands.declare(table);
-
         SortedSetCommands.declare(table);
-
         StreamCommands.declare(table, nodeLimits);
-        StreamReads.declare(table);
-        StreamGroupCommands.declare(table);
-        StreamPendingCommands.declare(table);
-        StreamClaims.declare(table);
-        StreamReports.declare(table);
 
         TransactionCommands.declare(table, executor.map(TransactionCommands::new));
         ScriptCommands.declare(table, executor.map(ScriptCommands::new));

@@ -24,10 +24,18 @@ class LayerRuleTest {
                     "resp",
                     "storage",
                     "keyspace",
-                    "type",
                     "command",
                     "acl",
-                    "data",
+                    "type",
+                    "type.member",
+                    "type.string",
+                    "type.list",
+                    "type.hash",
+                    "type.set",
+                    "type.zset",
+                    "type.stream",
+                    "type.bucket",
+                    "type.generic",
                     "executor",
                     "control",
                     "net",
@@ -71,7 +79,7 @@ class LayerRuleTest {
     void commandsOnData_touchNoStoreClockOrSocket() {
         noClasses()
                 .that()
-                .resideInAnyPackage(ROOT + ".data", ROOT + ".type", ROOT + ".keyspace")
+                .resideInAnyPackage(ROOT + ".type..", ROOT + ".keyspace")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(LogKV.class, Bucket.class, InstantSource.class, Instant.class)

@@ -5,11 +5,11 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.data.BucketCommands;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.type.bucket.BucketCommands;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

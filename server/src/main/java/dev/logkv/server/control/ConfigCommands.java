@@ -12,7 +12,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
-import dev.logkv.server.type.StreamNodeLimits;
+import dev.logkv.server.type.stream.StreamNodeLimits;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

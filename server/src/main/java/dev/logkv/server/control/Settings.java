@@ -8,7 +8,7 @@ import dev.logkv.server.executor.PubSub;
 import dev.logkv.server.executor.SlowLog;
 import dev.logkv.server.executor.TrackingTable;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.type.StreamNodeLimits;
+import dev.logkv.server.type.stream.StreamNodeLimits;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;

@@ -12,13 +12,13 @@ import dev.logkv.server.command.Receiver;
 import dev.logkv.server.control.ClientCommands;
 import dev.logkv.server.control.ConnectionCommands;
 import dev.logkv.server.control.TrackingCommands;
-import dev.logkv.server.data.QueueCommands;
-import dev.logkv.server.data.StringCommands;
 import dev.logkv.server.executor.Statistics.Counter;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.storage.StoreCommitter;
+import dev.logkv.server.type.list.ListCommands;
+import dev.logkv.server.type.string.StringCommands;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +62,7 @@ class ExecutorTest {
         ClientCommands.declare(executor.commands(), Receiver.of(new ClientCommands(executor)));
         TrackingCommands.declare(executor.commands(), Receiver.of(new TrackingCommands(executor)));
         StringCommands.declare(executor.commands());
-        QueueCommands.declare(executor.commands());
+        ListCommands.declare(executor.commands());
         Command set = executor.commands().find(new byte[][] {Text.bytes("set")});
         executor.commands()
                 .group(Group.STRING)

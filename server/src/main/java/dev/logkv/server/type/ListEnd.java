@@ -1,7 +1,0 @@
-package dev.logkv.server.type;
-
-/** An end of a list, and the direction that starts there. The left one has index 0. */
-public enum ListEnd {
-    LEFT,
-    RIGHT
-}

@@ -1,0 +1,58 @@
+package dev.logkv.server.type;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.resp.CommandException;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * The options of {@code SET} and of the commands that accept some of them.
+ *
+ * @param words the options without an argument, in upper case
+ * @param deadline in epoch milliseconds, or {@link Item#NO_DEADLINE}
+ */
+public record SetOptions(Set<String> words, long deadline) {
+    public static final SetOptions NONE = new SetOptions(Set.of(), Item.NO_DEADLINE);
+
+    /**
+     * Parses the arguments from an index on.
+     *
+     * @param allowed the options without an argument that the command accepts
+     */
+    public static SetOptions parse(Call call, int from, Set<String> allowed) {
+        if (from >= call.count()) {
+            return NONE;
+        }
+        var words = new HashSet<String>();
+        TimeForm form = null;
+        int timeIndex = 0;
+        for (int i = from; i < call.count(); i++) {
+            String word = call.keyword(i);
+            TimeForm named = TimeForm.named(word);
+            if (allowed.contains(word)) {
+                words.add(word);
+            } else if (named != null && (form == null || form == named) && i + 1 < call.count()) {
+                form = named;
+                timeIndex = ++i;
+            } else {
+                throw CommandException.syntax();
+            }
+        }
+        if ((words.contains("NX") && words.contains("XX"))
+                || (form != null && (words.contains("KEEPTTL") || words.contains("PERSIST")))) {
+            throw CommandException.syntax();
+        }
+        return new SetOptions(
+                words, form == null ? Item.NO_DEADLINE : form.positiveDeadline(call, timeIndex));
+    }
+
+    public boolean has(String word) {
+        return words.contains(word);
+    }
+
+    /** Returns whether {@code NX} or {@code XX} rules out the write. */
+    public boolean forbids(boolean exists) {
+        return has(exists ? "NX" : "XX");
+    }
+}

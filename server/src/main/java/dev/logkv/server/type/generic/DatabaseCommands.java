@@ -1,0 +1,118 @@
+package dev.logkv.server.type.generic;
+
+import static dev.logkv.server.command.Flag.FAST;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Route;
+import dev.logkv.server.command.Rows;
+import dev.logkv.server.command.ScanOptions;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Glob;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The commands on a whole database. */
+final class DatabaseCommands {
+    private DatabaseCommands() {}
+
+    static void declare(CommandTable table) {
+        Rows group = table.group(Group.GENERIC);
+        group.read("scan", -2, "cursor [MATCH pattern] [COUNT count] [TYPE type]")
+                .allKeys()
+                .ordinary()
+                .routed(Route.BY_CURSOR)
+                .runs(DatabaseCommands::scan);
+        group.read("keys", 2, "pattern").allKeys().dangerous().runs(DatabaseCommands::keys);
+        group.read("randomkey", 1, "")
+                .allKeys()
+                .ordinary()
+                .runs(call -> call.reply().bulk(call.database().randomKey()));
+        group = table.group(Group.SERVER);
+        group.read("dbsize", 1, "")
+                .allKeys()
+                .ordinary(FAST)
+                .about(Category.KEYSPACE)
+                .runs(call -> call.reply().integer(call.database().counts().keys()));
+        group.write("flushdb", -1, "[ASYNC | SYNC]")
+                .allKeys()
+                .dangerous()
+                .about(Category.KEYSPACE)
+                .runs(call -> flush(call, call.database().index(), 1));
+        group.write("flushall", -1, "[ASYNC | SYNC]")
+                .allKeys()
+                .dangerous()
+                .about(Category.KEYSPACE)
+                .runs(call -> flush(call, 0, call.keyspace().databaseCount()));
+        group.write("swapdb", 3, "index1 index2")
+                .noKeys()
+                .dangerous(FAST)
+                .about(Category.KEYSPACE)
+                .runs(DatabaseCommands::swap);
+    }
+
+    private static void scan(Call call) {
+        long cursor = ScanOptions.cursor(call, 1);
+        ScanOptions options = ScanOptions.parse(call, 2, true);
+        ScanOptions.replyPage(call.reply(), page -> scan(call, cursor, options, page));
+    }
+
+    /** Passes the names of a page on, and returns the next cursor, which may be another shard's. */
+    private static long scan(Call call, long cursor, ScanOptions options, Consumer<byte[]> page) {
+        Consumer<Item> visitor =
+                item -> {
+                    if (options.matches(item.name())
+                            && (options.type() == null
+                                    || options.type().equals(item.type().name()))) {
+                        page.accept(item.name());
+                    }
+                };
+        long next = call.database().scan(cursor, options.count(), visitor);
+        return next == 0 && Database.isCursor(cursor)
+                ? Database.cursorOf(call.caller().nextScanSlot())
+                : next;
+    }
+
+    private static void keys(Call call) {
+        Consumer<Consumer<byte[]>> matches =
+                names ->
+                        call.database()
+                                .scan(
+                                        0,
+                                        Long.MAX_VALUE,
+                                        item -> {
+                                            if (Glob.matches(call.argument(1), item.name())) {
+                                                names.accept(item.name());
+                                            }
+                                        });
+        call.reply().countedBulks(matches, call.reply()::array);
+    }
+
+    private static void flush(Call call, int first, int count) {
+        if (call.count() > 2
+                || (call.count() == 2 && !Set.of("ASYNC", "SYNC").contains(call.keyword(1)))) {
+            throw CommandException.syntax();
+        }
+        for (int index = first; index < first + count; index++) {
+            call.keyspace().database(index).flush();
+        }
+        call.reply().ok();
+    }
+
+    private static void swap(Call call) {
+        call.refuseInCluster("SWAPDB");
+        String firstInvalid = "ERR invalid first DB index";
+        String secondInvalid = "ERR invalid second DB index";
+        call.integer(1, Integer.MIN_VALUE, Integer.MAX_VALUE, firstInvalid);
+        int second = call.database(2, secondInvalid).index();
+        int first = call.database(1, firstInvalid).index();
+        if (first != second) {
+            call.keyspace().swap(first, second);
+        }
+        call.reply().ok();
+    }
+}

@@ -1,0 +1,270 @@
+package dev.logkv.server.type.generic;
+
+import static dev.logkv.server.command.Permission.READ;
+import static dev.logkv.server.command.Permission.WRITE;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Rows;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.KeyChanges;
+import dev.logkv.server.type.Span;
+import dev.logkv.server.type.list.ListEnd;
+import dev.logkv.server.type.list.ListValue;
+import dev.logkv.server.type.set.SetValue;
+import dev.logkv.server.type.zset.SortedSetValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One execution of {@code SORT} or {@code SORT_RO}. It sorts in memory, within the call's limit.
+ */
+final class SortCommand {
+    private static final String SYNTAX =
+            "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] [ASC | DESC] [ALPHA]";
+
+    /** The heap that an array and the references to it take, apart from its content. */
+    private static final int OVERHEAD_BYTES = 32;
+
+    /** An element and what it is sorted by: first the score, then the text, which may be absent. */
+    @SuppressWarnings("ArrayRecordComponent") // never tested for equality
+    private record Row(byte[] element, double score, byte @Nullable [] text) {}
+
+    private static final Comparator<Row> ASCENDING =
+            Comparator.comparingDouble(Row::score)
+                    .thenComparing((a, b) -> Arrays.compareUnsigned(a.text(), b.text()));
+
+    private final Call call;
+    private final List<SortPattern> gets = new ArrayList<>();
+    private SortPattern by = SortPattern.ELEMENT;
+    private boolean sorts = true;
+    private boolean descending;
+    private boolean alpha;
+    private long offset;
+    private long limit = -1;
+    private byte @Nullable [] destination;
+
+    private SortCommand(Call call) {
+        this.call = call;
+        for (int i = 2; i < call.count(); i++) {
+            i = parseOption(i);
+        }
+        if (gets.isEmpty()) {
+            gets.add(SortPattern.ELEMENT);
+        }
+    }
+
+    static void declare(CommandTable table) {
+        Rows group = table.group(Group.GENERIC);
+        group.grow("sort", -2, SYNTAX + " [STORE destination]")
+                .keys(KeyPositions.FIRST.andOption(SortCommand::destinationIndex), READ, WRITE)
+                .dangerous()
+                .about(Category.SET, Category.SORTEDSET, Category.LIST)
+                .runs(call -> new SortCommand(call).run());
+        group.read("sort_ro", -2, SYNTAX)
+                .key(READ)
+                .dangerous()
+                .about(Category.SET, Category.SORTEDSET, Category.LIST)
+                .runs(call -> new SortCommand(call).run());
+    }
+
+    /** Returns the position of the last {@code STORE} key in any request, or 0. */
+    private static int destinationIndex(byte[][] request) {
+        int index = 0;
+        for (int i = 2; i < request.length - 1; i++) {
+            switch (Text.excerpt(request[i]).toUpperCase(Locale.ROOT)) {
+                case "STORE" -> index = ++i;
+                case "BY", "GET" -> i++;
+                case "LIMIT" -> i += 2;
+                default -> {}
+            }
+        }
+        return index;
+    }
+
+    private SortPattern pattern(int index) {
+        var pattern = new SortPattern(call.argument(index));
+        if (call.keyspace().isPartial() && !pattern.staysInSlotOf(call.argument(1))) {
+            throw CommandException.crossSlot();
+        }
+        return pattern;
+    }
+
+    /** The keys that a pattern names depend on the data, so the user must be able to read all. */
+    private void checkAllKeys(String option) {
+        if (!call.caller().mayReadAllKeys(call.command(), call.request())) {
+            throw new CommandException(
+                    "ERR "
+                            + option
+                            + " option of SORT denied due to insufficient ACL permissions.");
+        }
+    }
+
+    /** Parses the option at an index, and returns the index of its last argument. */
+    private int parseOption(int index) {
+        int last = index;
+        switch (call.keyword(index)) {
+            case "ASC" -> descending = false;
+            case "DESC" -> descending = true;
+            case "ALPHA" -> alpha = true;
+            case "GET" -> {
+                gets.add(pattern(++last));
+                checkAllKeys("GET");
+            }
+            case "BY" -> {
+                by = pattern(++last);
+                sorts &= by.namesKeys();
+                if (by.namesKeys()) {
+                    checkAllKeys("BY");
+                }
+            }
+            case "LIMIT" -> {
+                if (index + 2 >= call.count()) {
+                    throw CommandException.syntax();
+                }
+                offset = call.integer(++last);
+                limit = call.integer(++last);
+            }
+            case "STORE" -> {
+                if (call.command().has(Flag.READONLY)) {
+                    throw CommandException.syntax();
+                }
+                destination = call.argument(++last);
+            }
+            default -> throw CommandException.syntax();
+        }
+        return last;
+    }
+
+    private void run() {
+        Item item = call.item(1);
+        if (!sorts
+                && item.type() == Type.SET
+                && (destination != null || call.caller().isInScript())) {
+            // A set has no order of its own, and a stored list or a script must be deterministic.
+            sorts = true;
+            alpha = true;
+            by = SortPattern.ELEMENT;
+        }
+        long from = Math.clamp(offset, 0, item.size());
+        var span = new Span(from, Math.min(limit < 0 ? item.size() : limit, item.size() - from));
+        List<byte[]> elements = sorts ? sort(item, span) : read(item, span, descending);
+        if (destination != null) {
+            store(elements, destination);
+            return;
+        }
+        call.reply().array((long) elements.size() * gets.size());
+        for (byte[] element : elements) {
+            gets.forEach(get -> call.reply().bulk(get.lookUp(call, element)));
+        }
+    }
+
+    private List<byte[]> sort(Item item, Span span) {
+        var rows = new ArrayList<Row>();
+        for (byte[] element : read(item, new Span(0, item.size()), false)) {
+            call.reserve(2 * OVERHEAD_BYTES);
+            byte[] weight = by.lookUp(call, element);
+            rows.add(
+                    alpha
+                            ? new Row(element, 0, weight)
+                            : new Row(element, weight == null ? 0 : score(weight), element));
+        }
+        rows.sort(descending ? ASCENDING.reversed() : ASCENDING);
+        return rows.subList((int) span.from(), (int) span.to()).stream().map(Row::element).toList();
+    }
+
+    /** Reads a span of a collection in its own order, or in reverse if it has an order. */
+    private List<byte[]> read(Item item, Span span, boolean reversed) {
+        var elements = new ArrayList<byte[]>();
+        switch (item.type()) {
+            case NONE, LIST -> {
+                long from = reversed ? item.size() - span.to() : span.from();
+                new ListValue(item)
+                        .forEach(
+                                from,
+                                from + span.count(),
+                                reversed ? ListEnd.RIGHT : ListEnd.LEFT,
+                                (array, at, length) ->
+                                        retain(
+                                                elements,
+                                                Arrays.copyOfRange(array, at, at + length)));
+            }
+            case SET -> {
+                long[] visited = {0};
+                new SetValue(item)
+                        .forEachWhile(
+                                entry -> {
+                                    long index = visited[0]++;
+                                    if (index >= span.from() && index < span.to()) {
+                                        retain(elements, entry.member());
+                                    }
+                                    return index < span.to();
+                                });
+            }
+            case ZSET -> {
+                var set = new SortedSetValue(item);
+                set.forEachMember(
+                        span.from(), span.count(), reversed, member -> retain(elements, member));
+            }
+            case STRING, HASH, STREAM -> throw CommandException.wrongType();
+        }
+        return elements;
+    }
+
+    private void store(List<byte[]> elements, byte[] name) {
+        var values = new ArrayList<byte[]>();
+        for (byte[] element : elements) {
+            for (SortPattern get : gets) {
+                call.reserve(OVERHEAD_BYTES);
+                values.add(Objects.requireNonNullElse(get.lookUp(call, element), Bytes.EMPTY));
+            }
+        }
+        Item target = call.database().item(name);
+        if (values.isEmpty()) {
+            KeyChanges.delete(target);
+        } else {
+            target.reset(Type.LIST);
+            new ListValue(target).push(ListEnd.RIGHT, values);
+            target.save("sortstore");
+        }
+        call.reply().integer(values.size());
+    }
+
+    private void retain(List<byte[]> elements, byte[] element) {
+        call.reserve(OVERHEAD_BYTES + (long) element.length);
+        elements.add(element);
+    }
+
+    /** Parses like C's strtod: space may lead, a zero byte ends the text, and empty text is 0. */
+    private static double score(byte[] text) {
+        int end = 0;
+        while (end < text.length && text[end] != 0) {
+            end++;
+        }
+        int start = 0;
+        while (start < end && " \t\n\u000b\f\r".indexOf(text[start]) >= 0) {
+            start++;
+        }
+        String error = "ERR One or more scores can't be converted into double";
+        double score =
+                end == 0 ? 0 : Numbers.parseDouble(Arrays.copyOfRange(text, start, end), error);
+        if (score != 0 && Math.abs(score) < Double.MIN_NORMAL) {
+            throw new CommandException(error); // an underflow for strtod
+        }
+        return score + 0; // turns -0 into 0
+    }
+}

@@ -1,0 +1,2 @@
+/** Hashes: member tables without an index. */
+package dev.logkv.server.type.hash;

@@ -1,0 +1,286 @@
+package dev.logkv.server.type.list;
+
+import dev.logkv.Range;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.storage.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored chunks of a list, as the leaves of a counted B+ tree: each link says how many elements
+ * are below it. Finding an index or replacing a chunk touches one entry per level, with point reads
+ * only, so the tombstones of a queue are never scanned. Not thread-safe.
+ *
+ * <p>Nodes are split when they overflow and deleted when they are empty, but never merged. The
+ * height is therefore logarithmic in the number of insertions since the tree was last empty.
+ *
+ * <p>Entries are numbered downwards from -1 for growth at the left end, and otherwise upwards from
+ * 0. Neighbors thus tend to have consecutive numbers, and can be removed as a range.
+ */
+final class ChunkTree {
+    private static final int LINKS_MAX = 32;
+
+    /** The longest run of entries that is deleted one by one. */
+    private static final int POINT_DELETES_MAX = 32;
+
+    /**
+     * A reference to an entry.
+     *
+     * @param count the number of elements in or below it
+     * @param length the size of a chunk in bytes; 0 for a node
+     */
+    private record Link(long number, long count, int length) {
+        static final Link NONE = new Link(0, 0, 0);
+
+        static Link decode(ByteBuffer source) {
+            long zigzag = Varints.get(source);
+            return new Link(
+                    (zigzag >>> 1) ^ -(zigzag & 1), Varints.get(source), (int) Varints.get(source));
+        }
+
+        void encode(ByteBuffer target) {
+            Varints.put(target, zigzag());
+            Varints.put(target, count);
+            Varints.put(target, length);
+        }
+
+        int encodedLength() {
+            return Varints.length(zigzag()) + Varints.length(count) + Varints.length(length);
+        }
+
+        private long zigzag() {
+            return (number << 1) ^ (number >> 63);
+        }
+    }
+
+    private final Item item;
+    private Link root = Link.NONE;
+
+    /** The number of levels of nodes; 0 if the root is a chunk. */
+    private int height;
+
+    private long leftNumbers;
+    private long rightNumbers;
+
+    /** The end whose numbers new entries get. */
+    private ListEnd growing = ListEnd.RIGHT;
+
+    /** The numbers of the entries that the current walk has unlinked. */
+    private long[] dropped = {};
+
+    private int droppedCount;
+
+    /** Reads what {@link #encode} wrote, which is nothing for an empty tree. */
+    ChunkTree(Item item, ByteBuffer source) {
+        this.item = item;
+        if (source.hasRemaining()) {
+            height = source.get();
+            leftNumbers = Varints.get(source);
+            rightNumbers = Varints.get(source);
+            root = Link.decode(source);
+        }
+    }
+
+    void encode(ByteBuffer target) {
+        if (count() > 0) {
+            target.put((byte) height);
+            Varints.put(target, leftNumbers);
+            Varints.put(target, rightNumbers);
+            root.encode(target);
+        }
+    }
+
+    int encodedLength() {
+        return count() == 0
+                ? 0
+                : 1
+                        + Varints.length(leftNumbers)
+                        + Varints.length(rightNumbers)
+                        + root.encodedLength();
+    }
+
+    /** Returns the number of elements. */
+    long count() {
+        return root.count();
+    }
+
+    /** Adds chunks, which are in the list's order, at an end. Empty ones are ignored. */
+    void add(ListEnd end, List<Chunk> chunks) {
+        growing = end;
+        if (count() == 0) {
+            setRoot(putChunks(chunks, Link.NONE, Chunk.EMPTY));
+        } else {
+            long index = end == ListEnd.LEFT ? 0 : count() - 1;
+            ChunkWalk.Step extend =
+                    (_, _, outermost) -> {
+                        var all = new ArrayList<>(chunks);
+                        all.add(end == ListEnd.LEFT ? all.size() : 0, outermost);
+                        return all;
+                    };
+            walk(new ChunkWalk(index, index + 1, end, extend), 0);
+        }
+        growing = ListEnd.RIGHT;
+    }
+
+    /** Runs a walk, for which the tree's first element has the given index. */
+    void walk(ChunkWalk walk, long start) {
+        List<Link> links = walk.overlaps(start, count()) ? walk(walk, start, root, height) : null;
+        if (links != null) {
+            setRoot(links);
+            deleteDropped();
+        }
+    }
+
+    /** Returns the links that replace one, or null if nothing below it has changed. */
+    private @Nullable List<Link> walk(ChunkWalk walk, long start, Link link, int level) {
+        if (level == 0) {
+            Chunk chunk = Chunk.stored((int) link.count(), link.length(), () -> read(link));
+            List<Chunk> chunks = walk.visit(start, chunk);
+            return chunks == null ? null : putChunks(chunks, link, chunk);
+        }
+        boolean forward = walk.first() == ListEnd.LEFT;
+        List<Link> children = readNode(link);
+        var result = new ArrayList<Link>(children.size() + 2);
+        boolean changed = false;
+        long passed = 0;
+        for (Link child : forward ? children : children.reversed()) {
+            long childStart = start + (forward ? passed : link.count() - passed - child.count());
+            passed += child.count();
+            List<Link> links =
+                    walk.overlaps(childStart, child.count())
+                            ? walk(walk, childStart, child, level - 1)
+                            : null;
+            if (links == null) {
+                result.add(child);
+            } else {
+                result.addAll(forward ? links : links.reversed());
+                changed = true;
+            }
+        }
+        return changed ? putNodes(forward ? result : result.reversed(), link) : null;
+    }
+
+    private void setRoot(List<Link> links) {
+        List<Link> top = links;
+        for (; top.size() > 1; height++) {
+            top = putNodes(top, Link.NONE);
+        }
+        root = top.isEmpty() ? Link.NONE : top.getFirst();
+        height = top.isEmpty() ? 0 : height;
+        // Only a deletion can leave the root with a single child.
+        for (; droppedCount > 0 && height > 0; height--) {
+            List<Link> children = readNode(root);
+            if (children.size() > 1) {
+                break;
+            }
+            drop(root);
+            root = children.getFirst();
+        }
+    }
+
+    /** Stores chunks in place of an old one, which is not rewritten if it is among them. */
+    private List<Link> putChunks(List<Chunk> chunks, Link oldLink, Chunk old) {
+        Link free = chunks.contains(old) ? Link.NONE : oldLink;
+        var links = new ArrayList<Link>(chunks.size());
+        for (Chunk chunk : chunks) {
+            if (chunk.count() > 0 && chunk.equals(old)) {
+                links.add(oldLink);
+            } else if (chunk.count() > 0) {
+                links.add(new Link(put(free, chunk.bytes()), chunk.count(), chunk.length()));
+                free = Link.NONE;
+            }
+        }
+        drop(free);
+        return links;
+    }
+
+    /** Divides links evenly among as few nodes as possible, in place of an old node. */
+    private List<Link> putNodes(List<Link> children, Link old) {
+        int size = children.size();
+        int nodes = Math.ceilDiv(size, LINKS_MAX);
+        Link free = old;
+        var links = new ArrayList<Link>(nodes);
+        for (int i = 0; i < nodes; i++) {
+            List<Link> part = children.subList(i * size / nodes, (i + 1) * size / nodes);
+            int length = 0;
+            long count = 0;
+            for (Link child : part) {
+                length += child.encodedLength();
+                count += child.count();
+            }
+            ByteBuffer node = ByteBuffer.allocate(length);
+            part.forEach(child -> child.encode(node));
+            links.add(new Link(put(free, node.array()), count, 0));
+            free = Link.NONE;
+        }
+        drop(free);
+        return links;
+    }
+
+    /** Writes an entry under a free link's number, or else a new one. Returns the number. */
+    private long put(Link free, byte[] value) {
+        long number =
+                free.count() > 0
+                        ? free.number()
+                        : growing == ListEnd.LEFT ? -(++leftNumbers) : rightNumbers++;
+        item.elements().put(key(number), value);
+        return number;
+    }
+
+    private List<Link> readNode(Link link) {
+        ByteBuffer node = ByteBuffer.wrap(read(link));
+        var children = new ArrayList<Link>(LINKS_MAX);
+        while (node.hasRemaining()) {
+            children.add(Link.decode(node));
+        }
+        return children;
+    }
+
+    private byte[] read(Link link) {
+        return Objects.requireNonNull(
+                item.elements().get(key(link.number())), "a list links to a missing entry");
+    }
+
+    private void drop(Link link) {
+        if (link.count() == 0) {
+            return;
+        }
+        if (droppedCount == dropped.length) {
+            int more = Math.max(4, droppedCount);
+            item.keyspace().overlay().reserve((long) more * Long.BYTES);
+            dropped = Arrays.copyOf(dropped, droppedCount + more);
+        }
+        dropped[droppedCount++] = link.number();
+    }
+
+    private void deleteDropped() {
+        Arrays.sort(dropped, 0, droppedCount);
+        int from = 0;
+        for (int to = 1; to <= droppedCount; to++) {
+            if (to == droppedCount || dropped[to] != dropped[to - 1] + 1) {
+                delete(dropped[from], dropped[to - 1] + 1);
+                from = to;
+            }
+        }
+        droppedCount = 0;
+    }
+
+    private void delete(long from, long to) {
+        if (to - from > POINT_DELETES_MAX) {
+            item.elements().deleteRange(Range.of(key(from), key(to)));
+        } else {
+            for (long number = from; number < to; number++) {
+                item.elements().delete(key(number));
+            }
+        }
+    }
+
+    private static byte[] key(long number) {
+        return Bytes.ofLong(number ^ Long.MIN_VALUE);
+    }
+}

@@ -1,0 +1,88 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.ScanOptions;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.type.KeyChanges;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The handlers and steps that hashes, sets and sorted sets share. */
+public final class MemberCommands {
+    public static final String SCAN_SYNTAX = "key cursor [MATCH pattern] [COUNT count]";
+
+    /** The heap bytes of a member in a Java collection, apart from its content. */
+    private static final int RETAINED_OVERHEAD_BYTES = 96;
+
+    private MemberCommands() {}
+
+    /** Removes the members from argument 2 on. The command's name is also that of its event. */
+    public static void remove(Call call, MemberTable table) {
+        long removed = 0;
+        for (byte[] member : call.arguments(2)) {
+            removed += table.remove(member) ? 1 : 0;
+        }
+        if (removed > 0) {
+            table.item().save(call.command().name());
+        }
+        call.reply().integer(removed);
+    }
+
+    /**
+     * Replies with a page of a scan.
+     *
+     * @param value returns what follows each member in the reply; null for members only
+     */
+    public static void scan(
+            Call call,
+            Function<Call, MemberTable> lookup,
+            @Nullable Function<MemberTable.Entry, byte[]> value) {
+        long cursor = ScanOptions.cursor(call, 2);
+        MemberTable table = lookup.apply(call);
+        // Redis ignores the options if the key is absent.
+        ScanOptions options = ScanOptions.parse(call, table.size() == 0 ? call.count() : 3, false);
+        ScanOptions.replyPage(
+                call.reply(),
+                page ->
+                        table.scan(
+                                cursor,
+                                options.count(),
+                                entry -> {
+                                    if (options.matches(entry.member())) {
+                                        page.accept(entry.member());
+                                        if (value != null) {
+                                            page.accept(value.apply(entry));
+                                        }
+                                    }
+                                }));
+    }
+
+    /**
+     * Replaces the key of argument 1 with a result, and replies with its size. The result is built
+     * as a draft, so the key may also be a source. The command's name is also that of its event.
+     */
+    public static void store(Call call, Consumer<Item> builder) {
+        Item destination = call.item(1);
+        Item draft = destination.draft();
+        builder.accept(draft);
+        if (draft.exists()) {
+            destination.install(draft);
+            destination.save(call.command().name());
+        } else {
+            KeyChanges.delete(destination);
+        }
+        call.reply().integer(draft.size());
+    }
+
+    /** Counts the memory of bytes that the handler keeps in a Java collection. */
+    public static void reserve(Call call, byte[] retained) {
+        call.reserve((long) RETAINED_OVERHEAD_BYTES + retained.length);
+    }
+
+    /** Parses the {@code LIMIT} of an intersection's cardinality, where 0 means none. */
+    public static long limit(Call call, int index) {
+        long limit = call.integer(index, 0, Long.MAX_VALUE, "ERR LIMIT can't be negative");
+        return limit == 0 ? Long.MAX_VALUE : limit;
+    }
+}

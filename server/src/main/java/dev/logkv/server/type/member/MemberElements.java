@@ -1,0 +1,164 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.Range;
+import dev.logkv.server.keyspace.Elements;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Scan;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of a large {@link MemberTable}. Members are ordered by a keyed hash, which is the
+ * cursor of a scan. A <i>name</i> is a member's {@linkplain Names#stored stored form}; a shortened
+ * one has a further entry with the full member. Not thread-safe.
+ */
+public final class MemberElements {
+
+    // The first byte of an element's key. On disk: never renumber.
+    private static final byte MEMBER = 0;
+    private static final byte FULL_NAME = 1;
+
+    public static final byte POSITION = 2;
+
+    private static final long HASHES = 1L << Keyspace.CURSOR_BITS;
+
+    /** The mean number of members in a window of {@link #randomName}. */
+    private static final int WINDOW_MEAN = 4;
+
+    /** Fewer than 1 % of the members are in a window with more members than this. */
+    private static final int WINDOW_SLOTS = 10;
+
+    /** About one attempt in three succeeds, so reaching this means that the size is wrong. */
+    private static final int RANDOM_ATTEMPTS_MAX = 1000;
+
+    private final Keyspace keyspace;
+    private final Elements elements;
+
+    public MemberElements(Item item) {
+        this.keyspace = item.keyspace();
+        this.elements = item.elements();
+    }
+
+    public byte @Nullable [] get(byte[] name) {
+        return elements.get(key(name));
+    }
+
+    public long valueLength(byte[] name) {
+        return elements.valueLength(key(name));
+    }
+
+    public void put(byte[] name, byte[] value) {
+        elements.put(key(name), value);
+    }
+
+    /** Returns the name of a new member, and stores the member if the name is shortened. */
+    byte[] register(byte[] member) {
+        byte[] name = Names.stored(member);
+        if (Names.isLong(name.length)) {
+            elements.put(fullNameKey(name), member);
+        }
+        return name;
+    }
+
+    public void delete(byte[] name) {
+        elements.delete(key(name));
+        if (Names.isLong(name.length)) {
+            elements.delete(fullNameKey(name));
+        }
+    }
+
+    /** Returns the member that an existing name stands for. */
+    public byte[] member(byte[] name) {
+        return Names.isLong(name.length)
+                ? Objects.requireNonNull(
+                        elements.get(fullNameKey(name)), "a shortened member has no full name")
+                : name;
+    }
+
+    /** Returns the entry of an existing name. */
+    MemberTable.Entry entry(byte[] name) {
+        return new MemberTable.Entry(
+                member(name), () -> Objects.requireNonNull(get(name), "a member has no entry"));
+    }
+
+    /** Implements {@link MemberTable#scan}, and also stops when the visitor returns false. */
+    public long scan(long cursor, long count, Predicate<MemberTable.Entry> visitor) {
+        if (cursor < 0 || cursor >= HASHES) {
+            return 0;
+        }
+        try (Scan scan = scanHashes(cursor, HASHES)) {
+            Supplier<byte[]> value = scan::value;
+            long previous = cursor;
+            for (long read = 0; scan.next(); read++) {
+                byte[] key = scan.key();
+                long hash = ByteBuffer.wrap(key).getLong();
+                if (read >= count && hash != previous) {
+                    return hash;
+                }
+                previous = hash;
+                if (!visitor.test(new MemberTable.Entry(member(nameOf(key)), value))) {
+                    break;
+                }
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Chooses a name by rejection sampling: a random window of the hash space, then a random slot,
+     * which may be empty. Taking the successor of a random hash would favor members after gaps.
+     *
+     * @param size the number of members, at least 1
+     */
+    byte[] randomName(long size) {
+        RandomGenerator random = keyspace.random();
+        long windows = Math.ceilDiv(size, WINDOW_MEAN);
+        long width = Math.ceilDiv(HASHES, windows);
+        for (int attempt = 0; attempt < RANDOM_ATTEMPTS_MAX; attempt++) {
+            long from = random.nextLong(windows) * width;
+            var keys = new ArrayList<byte[]>();
+            try (Scan scan = scanHashes(from, from + width)) {
+                while (scan.next()) {
+                    keys.add(scan.key());
+                }
+            }
+            int slot = random.nextInt(Math.max(keys.size(), (int) Math.min(size, WINDOW_SLOTS)));
+            if (slot < keys.size()) {
+                return nameOf(keys.get(slot));
+            }
+        }
+        throw new IllegalStateException("a collection has fewer members than its size of " + size);
+    }
+
+    private Scan scanHashes(long from, long to) {
+        return elements.scan(Range.of(key(from, Bytes.EMPTY), key(to, Bytes.EMPTY)));
+    }
+
+    private byte[] key(byte[] name) {
+        return key(keyspace.hash(name), name);
+    }
+
+    private static byte[] key(long hash, byte[] name) {
+        return ByteBuffer.allocate(Long.BYTES + name.length)
+                .putLong((long) MEMBER << 56 | hash)
+                .put(name)
+                .array();
+    }
+
+    private static byte[] nameOf(byte[] key) {
+        return Arrays.copyOfRange(key, Long.BYTES, key.length);
+    }
+
+    private static byte[] fullNameKey(byte[] name) {
+        return Bytes.concat(new byte[] {FULL_NAME}, name);
+    }
+}

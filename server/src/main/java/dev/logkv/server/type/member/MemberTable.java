@@ -1,0 +1,218 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.storage.Bytes;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map from members to values: what hashes, sets and sorted sets have in common. A small table is
+ * {@linkplain InlineMembers inline}. Once it outgrows that, it has {@linkplain MemberElements
+ * elements} until it is deleted, and each type may add an index to them.
+ *
+ * <p>An absent key reads as empty, and is created by the first insertion. The caller saves the key
+ * after a change. Visitors must not change the table. Not thread-safe.
+ */
+public abstract class MemberTable {
+
+    /** A member and its value, which is read on demand. It is valid only during its visit. */
+    public static final class Entry {
+        private final byte[] member;
+        private final Supplier<byte[]> value;
+
+        Entry(byte[] member, Supplier<byte[]> value) {
+            this.member = member;
+            this.value = value;
+        }
+
+        public byte[] member() {
+            return member;
+        }
+
+        public byte[] value() {
+            return value.get();
+        }
+
+        /** Returns an entry that stays valid after the visit. */
+        public Entry retained() {
+            byte[] copy = value();
+            return new Entry(member, () -> copy);
+        }
+    }
+
+    // Every change rewrites an inline table, and every lookup searches it linearly.
+    private static final int INLINE_MEMBERS_MAX = 128;
+    private static final int INLINE_BYTES_MAX = 2 << 10;
+
+    protected final Item item;
+    private final Type type;
+
+    protected MemberTable(Item item, Type type) {
+        this.item = item;
+        this.type = type;
+    }
+
+    public final Item item() {
+        return item;
+    }
+
+    public final long size() {
+        return item.size();
+    }
+
+    public final boolean contains(byte[] member) {
+        return valueLength(member) >= 0;
+    }
+
+    /** Returns the length of a member's value without reading it, or -1 if it is absent. */
+    public final long valueLength(byte[] member) {
+        if (!item.isInline()) {
+            return members().valueLength(Names.stored(member));
+        }
+        InlineMembers inline = inline();
+        return inline.find(member) ? inline.valueLength() : -1;
+    }
+
+    /** Removes a member. Returns whether it was present. */
+    public final boolean remove(byte[] member) {
+        if (item.isInline()) {
+            InlineMembers inline = inline();
+            if (!inline.find(member)) {
+                return false;
+            }
+            item.setBody(inline.without());
+            item.setSize(size() - 1);
+            return true;
+        }
+        byte[] name = Names.stored(member);
+        if (!unlink(name)) {
+            return false;
+        }
+        removeUnlinked(name);
+        return true;
+    }
+
+    /** Visits all entries, in the order of {@link #scan}. */
+    public final void forEach(Consumer<Entry> visitor) {
+        scan(0, Long.MAX_VALUE, visitor);
+    }
+
+    /** Visits the entries until the visitor returns false. */
+    public final void forEachWhile(Predicate<Entry> visitor) {
+        visit(0, Long.MAX_VALUE, visitor);
+    }
+
+    /**
+     * Visits the entries from a cursor on. Members with equal hashes are visited together, and so
+     * are all members of an inline table.
+     *
+     * @param count how many entries to read
+     * @return the cursor to continue with, or 0 at the end
+     */
+    public final long scan(long cursor, long count, Consumer<Entry> visitor) {
+        return visit(
+                cursor,
+                count,
+                entry -> {
+                    visitor.accept(entry);
+                    return true;
+                });
+    }
+
+    /** Returns a random entry, which is valid until the next change. The table must have one. */
+    public final Entry random() {
+        if (!item.isInline()) {
+            return members().entry(randomName());
+        }
+        InlineMembers inline = inline();
+        for (long left = item.keyspace().random().nextLong(size()); left >= 0; left--) {
+            inline.next();
+        }
+        return new Entry(inline.member(), inline::value);
+    }
+
+    /** Returns the offset in the inline body at which a new member belongs. */
+    protected abstract int inlineOffset(byte[] member, byte[] value);
+
+    /** Writes the elements of a new member, which the size does not count yet. */
+    protected abstract void link(byte[] name, byte[] value);
+
+    /** Removes a name from the type's index. Returns false if it is not a member. */
+    protected abstract boolean unlink(byte[] name);
+
+    protected byte[] randomName() {
+        return members().randomName(size());
+    }
+
+    protected final byte @Nullable [] value(byte[] member) {
+        if (!item.isInline()) {
+            return members().get(Names.stored(member));
+        }
+        InlineMembers inline = inline();
+        return inline.find(member) ? inline.value() : null;
+    }
+
+    /** Adds a member that is absent. */
+    protected final void insert(byte[] member, byte[] value) {
+        if (!item.exists()) {
+            item.reset(type);
+        }
+        if (staysInline(1, InlineMembers.length(member, value))) {
+            int offset = inlineOffset(member, value);
+            item.setBody(InlineMembers.splice(item.body(), offset, offset, member, value));
+        } else {
+            link(members().register(member), value);
+        }
+        item.setSize(size() + 1);
+    }
+
+    /** Removes a member of a large table that is no longer in the type's index. */
+    protected final void removeUnlinked(byte[] name) {
+        members().delete(name);
+        item.setSize(size() - 1);
+        if (size() == 0) {
+            item.dropEmptyElements();
+        }
+    }
+
+    /** Returns whether the table is inline after a growth, and moves it to elements if not. */
+    protected final boolean staysInline(int moreMembers, long moreBytes) {
+        if (item.isInline()
+                && (size() + moreMembers > INLINE_MEMBERS_MAX
+                        || item.body().length + moreBytes > INLINE_BYTES_MAX)) {
+            InlineMembers inline = inline();
+            MemberElements members = members();
+            item.setBody(Bytes.EMPTY);
+            for (item.setSize(0); inline.next(); item.setSize(size() + 1)) {
+                link(members.register(inline.member()), inline.value());
+            }
+        }
+        return item.isInline();
+    }
+
+    protected final InlineMembers inline() {
+        return new InlineMembers(item.body());
+    }
+
+    protected final MemberElements members() {
+        return new MemberElements(item);
+    }
+
+    private long visit(long cursor, long count, Predicate<Entry> visitor) {
+        if (!item.isInline()) {
+            return members().scan(cursor, count, visitor);
+        }
+        InlineMembers inline = inline();
+        Supplier<byte[]> value = inline::value;
+        while (inline.next()) {
+            if (!visitor.test(new Entry(inline.member(), value))) {
+                break;
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,151 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.storage.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@code HRANDFIELD}, {@code SRANDMEMBER} and {@code ZRANDMEMBER}. */
+public final class RandomMembers {
+
+    /** The length of an empty bulk string in a reply. */
+    private static final int REPLY_ELEMENT_BYTES_MIN = 6;
+
+    /** A random choice costs about as much as reading this many entries in order. */
+    private static final int ENTRIES_PER_CHOICE = 8;
+
+    private final Call call;
+    private final MemberTable table;
+
+    /** Writes the value that follows each member; null for members only. */
+    private final @Nullable Consumer<MemberTable.Entry> valueWriter;
+
+    private RandomMembers(
+            Call call, MemberTable table, @Nullable Consumer<MemberTable.Entry> valueWriter) {
+        this.call = call;
+        this.table = table;
+        this.valueWriter = valueWriter;
+    }
+
+    /** Runs a command of the form {@code key [count]}. */
+    public static void run(Call call, Function<Call, MemberTable> lookup) {
+        if (call.count() > 3) {
+            throw CommandException.syntax();
+        }
+        if (call.count() == 3) {
+            long count = count(call);
+            new RandomMembers(call, lookup.apply(call), null).reply(count);
+        } else {
+            MemberTable table = lookup.apply(call);
+            call.reply().bulk(table.size() == 0 ? null : table.random().member());
+        }
+    }
+
+    /** Runs a command of the form {@code key [count [option]]}, whose option asks for values. */
+    public static void run(
+            Call call,
+            Function<Call, MemberTable> lookup,
+            String option,
+            Consumer<MemberTable.Entry> valueWriter) {
+        if (call.count() <= 3) {
+            run(call, lookup);
+            return;
+        }
+        long count = count(call);
+        if (call.count() > 4 || !call.keyword(3).equals(option)) {
+            throw CommandException.syntax();
+        }
+        if (Math.abs(count) > Long.MAX_VALUE / 2) {
+            throw new CommandException("ERR value is out of range");
+        }
+        new RandomMembers(call, lookup.apply(call), valueWriter).reply(count);
+    }
+
+    private static long count(Call call) {
+        long count = call.integer(2);
+        if (count == Long.MIN_VALUE) {
+            throw new CommandException(
+                    "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807");
+        }
+        return count;
+    }
+
+    private void reply(long count) {
+        long length = count < 0 && table.size() > 0 ? -count : Math.clamp(count, 0, table.size());
+        // Fails at once for a reply that cannot fit.
+        call.reserve(Math.min(length, Integer.MAX_VALUE) * REPLY_ELEMENT_BYTES_MIN);
+        call.reply().array(valueWriter == null || call.reply().isResp3() ? length : 2 * length);
+        if (length == 0) {
+            return;
+        }
+        if (count < 0) {
+            writeWithRepeats(length);
+        } else if (length > table.size() / ENTRIES_PER_CHOICE) {
+            writeInOnePass(length);
+        } else {
+            writeDistinct(length);
+        }
+    }
+
+    private void writeWithRepeats(long count) {
+        Supplier<MemberTable.Entry> choice = table::random;
+        if (count / ENTRIES_PER_CHOICE > table.size()) {
+            var all = new ArrayList<MemberTable.Entry>();
+            table.forEach(entry -> all.add(retain(entry)));
+            choice = () -> all.get(call.keyspace().random().nextInt(all.size()));
+        }
+        for (long i = 0; i < count; i++) {
+            write(choice.get());
+        }
+    }
+
+    /** Selection sampling (Knuth's Algorithm S), which needs no memory. */
+    private void writeInOnePass(long count) {
+        long[] wanted = {count};
+        long[] unseen = {table.size()};
+        table.forEachWhile(
+                entry -> {
+                    if (call.keyspace().random().nextLong(unseen[0]--) < wanted[0]) {
+                        write(entry);
+                        wanted[0]--;
+                    }
+                    return wanted[0] > 0;
+                });
+    }
+
+    private void writeDistinct(long count) {
+        var seen = new HashSet<Bytes>();
+        while (seen.size() < count) {
+            MemberTable.Entry entry = table.random();
+            if (seen.add(new Bytes(entry.member()))) {
+                MemberCommands.reserve(call, entry.member());
+                write(entry);
+            }
+        }
+    }
+
+    private MemberTable.Entry retain(MemberTable.Entry entry) {
+        MemberCommands.reserve(call, entry.member());
+        if (valueWriter == null) {
+            return entry; // whose value is never read
+        }
+        MemberTable.Entry retained = entry.retained();
+        call.reserve(retained.value().length);
+        return retained;
+    }
+
+    private void write(MemberTable.Entry entry) {
+        if (valueWriter != null && call.reply().isResp3()) {
+            call.reply().array(2);
+        }
+        call.reply().bulk(entry.member());
+        if (valueWriter != null) {
+            valueWriter.accept(entry);
+        }
+    }
+}

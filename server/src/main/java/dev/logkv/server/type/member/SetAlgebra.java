@@ -1,0 +1,74 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.storage.Bytes;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Intersection, union and difference of the members of tables, in any order. */
+public final class SetAlgebra {
+    private SetAlgebra() {}
+
+    /** Counts the memory of an input, of which a command may name very many, and returns it. */
+    public static Item retain(Call call, Item input) {
+        MemberCommands.reserve(call, input.body());
+        return input;
+    }
+
+    /** Visits up to a limit of the members that all inputs have, and returns their number. */
+    public static long intersection(
+            List<MemberTable> inputs, long limit, Consumer<byte[]> visitor) {
+        List<MemberTable> bySize =
+                inputs.stream().sorted(Comparator.comparingLong(MemberTable::size)).toList();
+        List<MemberTable> others = bySize.subList(1, bySize.size());
+        long[] count = {0};
+        bySize.getFirst()
+                .forEachWhile(
+                        entry -> {
+                            if (others.stream().allMatch(other -> other.contains(entry.member()))) {
+                                visitor.accept(entry.member());
+                                count[0]++;
+                            }
+                            return count[0] < limit;
+                        });
+        return count[0];
+    }
+
+    /** Visits each member of any input once. */
+    public static void union(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+        // The largest input can answer lookups itself, so that only the others need memory.
+        MemberTable largest = Collections.max(inputs, Comparator.comparingLong(MemberTable::size));
+        largest.forEach(entry -> visitor.accept(entry.member()));
+        var seen = new HashSet<Bytes>();
+        for (MemberTable input : inputs) {
+            if (!input.equals(largest)) {
+                input.forEach(
+                        entry -> {
+                            byte[] member = entry.member();
+                            if (!largest.contains(member) && seen.add(new Bytes(member))) {
+                                MemberCommands.reserve(call, member);
+                                visitor.accept(member);
+                            }
+                        });
+            }
+        }
+    }
+
+    /** Visits the entries of the first input whose members no other input has. */
+    public static void difference(List<MemberTable> inputs, Consumer<MemberTable.Entry> visitor) {
+        List<MemberTable> others =
+                inputs.stream().skip(1).filter(input -> input.size() > 0).toList();
+        inputs.getFirst()
+                .forEach(
+                        entry -> {
+                            if (others.stream()
+                                    .noneMatch(other -> other.contains(entry.member()))) {
+                                visitor.accept(entry);
+                            }
+                        });
+    }
+}

@@ -1,0 +1,117 @@
+package dev.logkv.server.type.set;
+
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.member.InlineMembers;
+import dev.logkv.server.type.member.MemberElements;
+import dev.logkv.server.type.member.MemberTable;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * A set. An inline one has empty values, and keeps insertion order unless all members are integers,
+ * which are sorted as in Redis. In a large one, a member's value is its <i>position</i>, and an
+ * index maps the positions 0 to size - 1 back to names, so that a random choice is one lookup.
+ */
+public final class SetValue extends MemberTable {
+
+    /** Wraps a key that is a set or absent. */
+    public SetValue(Item item) {
+        super(item, Type.SET);
+    }
+
+    /** Adds a member. Returns whether it is new. */
+    public boolean add(byte[] member) {
+        boolean absent = !contains(member);
+        if (absent) {
+            insert(member, Bytes.EMPTY);
+        }
+        return absent;
+    }
+
+    /** Removes and returns a random member. The set must have one. */
+    byte[] pop() {
+        if (item.isInline()) {
+            byte[] member = random().member();
+            remove(member);
+            return member;
+        }
+        long position = randomPosition();
+        byte[] name = nameAt(position);
+        byte[] member = members().member(name);
+        vacate(position);
+        removeUnlinked(name);
+        return member;
+    }
+
+    @Override
+    protected int inlineOffset(byte[] member, byte[] value) {
+        int end = item.body().length;
+        if (!Numbers.isInteger(member)) {
+            return end;
+        }
+        long number = Numbers.parseInteger(member, Numbers.NOT_AN_INTEGER);
+        int offset = end;
+        for (InlineMembers inline = inline(); inline.next(); ) {
+            byte[] other = inline.member();
+            if (!Numbers.isInteger(other)) {
+                return end;
+            }
+            if (offset == end && Numbers.parseInteger(other, Numbers.NOT_AN_INTEGER) > number) {
+                offset = inline.offset();
+            }
+        }
+        return offset;
+    }
+
+    @Override
+    protected void link(byte[] name, byte[] value) {
+        place(name, size());
+    }
+
+    @Override
+    protected boolean unlink(byte[] name) {
+        byte[] position = members().get(name);
+        if (position != null) {
+            vacate(Varints.get(ByteBuffer.wrap(position)));
+        }
+        return position != null;
+    }
+
+    @Override
+    protected byte[] randomName() {
+        return nameAt(randomPosition());
+    }
+
+    private long randomPosition() {
+        return item.keyspace().random().nextLong(size());
+    }
+
+    /** Keeps the positions dense: the last member moves into the hole. */
+    private void vacate(long position) {
+        long last = size() - 1;
+        if (position != last) {
+            place(nameAt(last), position);
+        }
+        item.elements().delete(positionKey(last));
+    }
+
+    private void place(byte[] name, long position) {
+        ByteBuffer value = ByteBuffer.allocate(Varints.length(position));
+        Varints.put(value, position);
+        members().put(name, value.array());
+        item.elements().put(positionKey(position), name);
+    }
+
+    private byte[] nameAt(long position) {
+        return Objects.requireNonNull(
+                item.elements().get(positionKey(position)), "a position of a set has no member");
+    }
+
+    private static byte[] positionKey(long position) {
+        return Bytes.ofLong((long) MemberElements.POSITION << 56 | position);
+    }
+}

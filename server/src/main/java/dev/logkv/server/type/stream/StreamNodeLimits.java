@@ -1,0 +1,45 @@
+package dev.logkv.server.type.stream;
+
+/**
+ * The settings that say when a node of a stream is full, and thus in which steps an approximate
+ * trim proceeds. 0 means no limit. Not thread-safe.
+ */
+public final class StreamNodeLimits {
+
+    /** Applies whatever the settings are, because a part of a node is trimmed entry by entry. */
+    private static final long ENTRIES_MAX = 10_000;
+
+    private static final long TRIMMED_NODES_DEFAULT = 100;
+
+    private long entriesMax = 100;
+    private long bytesMax = 4096;
+
+    public long entriesMax() {
+        return entriesMax;
+    }
+
+    public void setEntriesMax(long entries) {
+        entriesMax = entries;
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    public void setBytesMax(long bytes) {
+        bytesMax = bytes;
+    }
+
+    /** Returns how many entries an approximate trim without a {@code LIMIT} removes at most. */
+    long trimLimit() {
+        return entriesMax == 0
+                ? ENTRIES_MAX
+                : TRIMMED_NODES_DEFAULT * Math.min(entriesMax, ENTRIES_MAX);
+    }
+
+    boolean allow(long entries, long bytes) {
+        return entries <= ENTRIES_MAX
+                && (entriesMax == 0 || entries <= entriesMax)
+                && (bytesMax == 0 || bytes < bytesMax);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.logkv.server.type.stream;
+
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.storage.Scan;
+import java.nio.ByteBuffer;
+
+/**
+ * Counts the entries of a stream by <i>nodes</i>, which are runs of consecutive entries. A trim can
+ * thus find its end without reading what it removes, and an approximate one can wait until a whole
+ * node is due. Entries are added to the tail node. It and the oldest other node, the head, are in
+ * the key's body, so that a queue rarely touches the stored nodes between them. No node is empty.
+ * Not thread-safe.
+ */
+final class StreamNodes {
+
+    /** Decides whether to drop the oldest node. */
+    interface Selector {
+        /** No entry of the node is after the end, and all those of later nodes are. */
+        boolean drops(long entries, StreamId end);
+    }
+
+    static final int ENCODED_BYTES_MAX = 3 * StreamId.BYTES + 5 * Varints.BYTES_MAX;
+
+    private final Item item;
+
+    /** The number of nodes other than the tail. */
+    private long closed;
+
+    private StreamId headEnd = StreamId.MIN;
+    private long headEntries;
+    private StreamId tailStart = StreamId.MIN;
+    private StreamId tailEnd = StreamId.MIN;
+
+    /** 0 if there is no tail. */
+    private long tailEntries;
+
+    // What has been added to the tail, including deleted entries.
+    private long tailAdded;
+    private long tailBytes;
+
+    /** Reads the rest of a body, which is empty for a new stream. */
+    StreamNodes(Item item, ByteBuffer body) {
+        this.item = item;
+        if (body.hasRemaining()) {
+            closed = Varints.get(body);
+            headEnd = StreamId.decode(body);
+            headEntries = Varints.get(body);
+            tailStart = StreamId.decode(body);
+            tailEnd = StreamId.decode(body);
+            tailEntries = Varints.get(body);
+            tailAdded = Varints.get(body);
+            tailBytes = Varints.get(body);
+        }
+    }
+
+    void encode(ByteBuffer body) {
+        Varints.put(body, closed);
+        Varints.put(headEnd.encode(body), headEntries);
+        Varints.put(tailEnd.encode(tailStart.encode(body)), tailEntries);
+        Varints.put(body, tailAdded);
+        Varints.put(body, tailBytes);
+    }
+
+    long count() {
+        return closed + (tailEntries > 0 ? 1 : 0);
+    }
+
+    void add(StreamId id, int bytes, StreamNodeLimits limits) {
+        if (tailEntries > 0 && !limits.allow(tailAdded + 1, tailBytes + bytes)) {
+            if (closed++ == 0) {
+                headEnd = tailEnd;
+                headEntries = tailEntries;
+            } else {
+                store(tailEnd, tailEntries);
+            }
+            tailEntries = 0;
+        }
+        if (tailEntries++ == 0) {
+            tailStart = id;
+            tailAdded = 0;
+            tailBytes = 0;
+        }
+        tailEnd = id;
+        tailAdded++;
+        tailBytes += bytes;
+    }
+
+    /** Accounts for the deletion of an entry. */
+    void remove(StreamId id) {
+        if (tailEntries > 0 && !tailStart.isAfter(id)) {
+            tailEntries--;
+        } else if (id.isAfter(headEnd)) {
+            Stored node = find(id);
+            if (node.entries() > 1) {
+                store(node.end(), node.entries() - 1);
+            } else {
+                item.elements().delete(node.end().key(StreamKeys.NODE));
+                closed--;
+            }
+        } else if (--headEntries == 0) {
+            dropWhile((entries, _) -> entries == 0);
+        }
+    }
+
+    /** Ends the last node at the last entry, so that the ids after that can be used again. */
+    void endAt(StreamId last) {
+        if (tailEntries > 0) {
+            tailEnd = last;
+        } else if (closed == 1) {
+            headEnd = last;
+        } else {
+            Stored node = find(last);
+            item.elements().delete(node.end().key(StreamKeys.NODE));
+            store(last, node.entries());
+        }
+    }
+
+    /** Drops the oldest nodes until the selector refuses one. The caller deletes their entries. */
+    void dropWhile(Selector selector) {
+        if (closed > 0 && selector.drops(headEntries, headEnd) && --closed > 0) {
+            StreamId first = headEnd.next();
+            try (Scan scan = scanFrom(first)) {
+                do {
+                    Stored node = next(scan);
+                    headEnd = node.end();
+                    headEntries = node.entries();
+                } while (selector.drops(headEntries, headEnd) && --closed > 0);
+            }
+            item.elements().deleteRange(StreamId.range(StreamKeys.NODE, first, headEnd));
+        }
+        if (closed == 0 && tailEntries > 0 && selector.drops(tailEntries, tailEnd)) {
+            tailEntries = 0;
+        }
+    }
+
+    private record Stored(StreamId end, long entries) {}
+
+    /** Returns the stored node of an entry. */
+    private Stored find(StreamId id) {
+        try (Scan scan = scanFrom(id)) {
+            return next(scan);
+        }
+    }
+
+    private Scan scanFrom(StreamId id) {
+        return item.elements().scan(StreamId.range(StreamKeys.NODE, id, StreamId.MAX));
+    }
+
+    private static Stored next(Scan scan) {
+        if (!scan.next()) {
+            throw new IllegalStateException("a stream lacks a node");
+        }
+        return new Stored(StreamId.ofKey(scan.key()), Varints.get(ByteBuffer.wrap(scan.value())));
+    }
+
+    private void store(StreamId end, long entries) {
+        item.elements().put(end.key(StreamKeys.NODE), Varints.encode(entries));
+    }
+}

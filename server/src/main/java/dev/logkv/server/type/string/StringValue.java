@@ -1,0 +1,124 @@
+package dev.logkv.server.type.string;
+
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.storage.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * A string. A short one is inline. A longer one is divided into pages, so that appending, setting a
+ * bit or changing the deadline does not rewrite it. Missing pages and page ends read as zeros.
+ */
+public final class StringValue {
+
+    /** Redis's limit. */
+    static final int BYTES_MAX = 512 << 20;
+
+    /** The size of a page, and of the longest inline string. On disk: never change. */
+    public static final int PAGE_BYTES = 8 << 10;
+
+    private final Item item;
+
+    /** Wraps a key that is a string or absent. An absent one reads as empty. */
+    public StringValue(Item item) {
+        this.item = item;
+    }
+
+    /** Replaces a key's value of any type, and removes its deadline. The caller saves the key. */
+    static void set(Item item, byte[] value) {
+        item.reset(Type.STRING);
+        if (value.length <= PAGE_BYTES) {
+            item.setBody(value);
+            item.setSize(value.length);
+        } else {
+            new StringValue(item).write(0, value);
+        }
+    }
+
+    /** Replaces the value like {@link #set}, but keeps the deadline. */
+    static void update(Item item, byte[] value) {
+        long deadline = item.deadline();
+        set(item, value);
+        item.setDeadline(deadline);
+    }
+
+    public int length() {
+        return (int) item.size();
+    }
+
+    /** Returns the whole string, which the caller must not modify. */
+    public byte[] bytes() {
+        return item.isInline() ? item.body() : read(0, length());
+    }
+
+    /** Returns a copy of a part of the string. */
+    public byte[] read(int from, int count) {
+        byte[] target = new byte[count];
+        read(from, count, target, 0);
+        return target;
+    }
+
+    /** Copies a part of the string into an array. */
+    public void read(int from, int count, byte[] target, int offset) {
+        Arrays.fill(target, offset, offset + count, (byte) 0);
+        for (int done = 0; done < count; ) {
+            int start = (from + done) % PAGE_BYTES;
+            int part = Math.min(count - done, PAGE_BYTES - start);
+            byte[] page = page((from + done) / PAGE_BYTES);
+            if (start < page.length) {
+                System.arraycopy(
+                        page, start, target, offset + done, Math.min(part, page.length - start));
+            }
+            done += part;
+        }
+    }
+
+    /** Overwrites a part of the string, which is created or extended. The caller saves the key. */
+    void write(long from, byte[] bytes) {
+        if (from > BYTES_MAX - bytes.length) {
+            throw new CommandException(
+                    "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+        }
+        if (!item.exists()) {
+            item.reset(Type.STRING);
+        }
+        int end = (int) from + bytes.length;
+        if (item.isInline() && end > PAGE_BYTES) {
+            item.elements().put(pageKey(0), item.body());
+            item.setBody(Bytes.EMPTY);
+        }
+        for (int done = 0; done < bytes.length; ) {
+            int index = ((int) from + done) / PAGE_BYTES;
+            int start = ((int) from + done) % PAGE_BYTES;
+            int part = Math.min(bytes.length - done, PAGE_BYTES - start);
+            byte[] old = part == PAGE_BYTES ? Bytes.EMPTY : page(index);
+            byte[] page = Arrays.copyOf(old, Math.max(old.length, start + part));
+            System.arraycopy(bytes, done, page, start, part);
+            setPage(index, page);
+            done += part;
+        }
+        item.setSize(Math.max(item.size(), end));
+    }
+
+    private byte[] page(int index) {
+        if (item.isInline()) {
+            return index == 0 ? item.body() : Bytes.EMPTY;
+        }
+        return Objects.requireNonNullElse(item.elements().get(pageKey(index)), Bytes.EMPTY);
+    }
+
+    private void setPage(int index, byte[] page) {
+        if (item.isInline()) {
+            item.setBody(page);
+        } else {
+            item.elements().put(pageKey(index), page);
+        }
+    }
+
+    private static byte[] pageKey(int index) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
+    }
+}

@@ -1,0 +1,2 @@
+/** Strings, and the commands on their bits. */
+package dev.logkv.server.type.string;

@@ -1,0 +1,33 @@
+package dev.logkv.server.type.zset;
+
+/**
+ * Consecutive members of a sorted set: of those between two bounds, in a direction, up to {@code
+ * limit} after the first {@code offset}.
+ */
+record Selection(Bound min, Bound max, boolean reversed, long offset, long limit) {
+
+    static Selection all(boolean reversed) {
+        return between(Bound.LOWEST, Bound.HIGHEST, reversed);
+    }
+
+    static Selection between(Bound min, Bound max, boolean reversed) {
+        return new Selection(min, max, reversed, 0, Long.MAX_VALUE);
+    }
+
+    /** Selects the members from a bound to the end, in a direction. */
+    static Selection from(Bound start, boolean reversed) {
+        return reversed ? between(Bound.LOWEST, start, true) : between(start, Bound.HIGHEST, false);
+    }
+
+    Selection slice(long newOffset, long newLimit) {
+        return new Selection(min, max, reversed, newOffset, newLimit);
+    }
+
+    Bound start() {
+        return reversed ? max : min;
+    }
+
+    Bound end() {
+        return reversed ? min : max;
+    }
+}

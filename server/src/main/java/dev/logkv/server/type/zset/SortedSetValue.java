@@ -1,0 +1,299 @@
+package dev.logkv.server.type.zset;
+
+import dev.logkv.Range;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.spi.Write;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.member.InlineMembers;
+import dev.logkv.server.type.member.MemberTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * A sorted set: a member table whose values are scores. An inline one is kept in order, and a large
+ * one has a {@link ScoreIndex}. Ranks are not stored, but found by counting. A score of -0 is
+ * stored as 0.
+ */
+public final class SortedSetValue extends MemberTable {
+
+    /** A removal of up to this many members of a large set needs no second pass. */
+    private static final int REMEMBERED_KEYS_MAX = 64;
+
+    /** Wraps a key that is a sorted set or absent. */
+    public SortedSetValue(Item item) {
+        super(item, Type.ZSET);
+    }
+
+    /** Returns the score of an entry of a sorted set. */
+    static double scoreOf(Entry entry) {
+        return decode(entry.value());
+    }
+
+    /** Returns a member's score, or NaN if it is absent. */
+    double score(byte[] member) {
+        byte[] value = value(member);
+        return value == null ? Double.NaN : decode(value);
+    }
+
+    /** Adds a member that is absent. */
+    void add(byte[] member, double score) {
+        insert(member, encode(score));
+    }
+
+    /** Changes the score of a member from the one that it has. */
+    void move(byte[] member, double oldScore, double newScore) {
+        if (item.isInline()) {
+            remove(member);
+            add(member, newScore);
+        } else {
+            byte[] name = Names.stored(member);
+            item.scores().delete(ScoreIndex.key(oldScore, name));
+            link(name, encode(newScore));
+        }
+    }
+
+    /** Returns a member's rank in ascending order, or -1. It counts to the nearer end. */
+    long rank(byte[] member) {
+        double score = score(member);
+        if (Double.isNaN(score)) {
+            return -1;
+        }
+        var bound = new Bound(score, member, true);
+        try (ScoreCursor below = open(Selection.from(bound, true));
+                ScoreCursor above = open(Selection.from(bound, false))) {
+            for (long distance = 0; ; distance++) {
+                if (below.next() == null) {
+                    return distance;
+                }
+                if (above.next() == null) {
+                    return size() - 1 - distance;
+                }
+            }
+        }
+    }
+
+    /** Selects existing ranks, which count in a direction. It seeks from the nearer end. */
+    Selection ranks(long from, long count, boolean reversed) {
+        long fromOtherEnd = size() - 1 - from;
+        if (count == 0 || from <= fromOtherEnd) {
+            return Selection.all(reversed).slice(from, count);
+        }
+        Scored first = first(Selection.all(!reversed).slice(fromOtherEnd, 1));
+        return Selection.from(Bound.at(first, false), reversed).slice(0, count);
+    }
+
+    /** Returns the number of members between two bounds. */
+    long count(Bound min, Bound max) {
+        return min.equals(Bound.LOWEST) && max.equals(Bound.HIGHEST)
+                ? size()
+                : forEach(Selection.between(min, max, false), _ -> {});
+    }
+
+    /** Visits the members of a selection in its order, and returns their number. */
+    long forEach(Selection selection, Consumer<Scored> visitor) {
+        long count = 0;
+        try (ScoreCursor cursor = open(selection)) {
+            for (Scored entry = cursor.next(); entry != null; entry = cursor.next()) {
+                visitor.accept(entry);
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** Visits the members that {@link #ranks} selects. */
+    public void forEachMember(long from, long count, boolean reversed, Consumer<byte[]> visitor) {
+        forEach(ranks(from, count, reversed), scored -> visitor.accept(scored.member()));
+    }
+
+    /** Visits and removes the members of a selection, and returns their number. */
+    long removeAll(Selection selection, Consumer<Scored> visitor) {
+        if (item.isInline()) {
+            var members = new ArrayList<byte[]>();
+            forEach(selection, visitor.andThen(entry -> members.add(entry.member())));
+            members.forEach(this::remove);
+            return members.size();
+        }
+        var keys = new ArrayList<byte[]>();
+        Scored[] firstAndLast = new Scored[2];
+        long[] removalBytes = {0};
+        long count =
+                forEach(
+                        selection,
+                        entry -> {
+                            visitor.accept(entry);
+                            firstAndLast[keys.isEmpty() ? 0 : 1] = entry;
+                            removalBytes[0] += writtenBytes(entry, false);
+                            if (keys.size() < REMEMBERED_KEYS_MAX) {
+                                keys.add(indexKey(entry));
+                            }
+                        });
+        if (count == keys.size()) {
+            for (byte[] key : keys) {
+                item.scores().delete(key);
+                removeUnlinked(ScoreIndex.nameOf(key));
+            }
+            return count;
+        }
+        Scored lowest = firstAndLast[selection.reversed() ? 1 : 0];
+        Scored highest = firstAndLast[selection.reversed() ? 0 : 1];
+        List<Selection> rest =
+                List.of(
+                        Selection.from(Bound.at(lowest, true), true),
+                        Selection.from(Bound.at(highest, true), false));
+        // Comparing the counts first spares a small removal from reading the rest.
+        if (2 * (size() - count) < count && copyFits(rest, removalBytes[0])) {
+            rebuildFrom(rest);
+        } else {
+            item.keyspace().overlay().expectWrites(removalBytes[0]);
+            removeBetween(lowest, highest);
+        }
+        return count;
+    }
+
+    @Override
+    protected int inlineOffset(byte[] member, byte[] value) {
+        var added = new Scored(member, decode(value));
+        InlineMembers inline = inline();
+        while (inline.next()) {
+            if (Scored.ORDER.compare(current(inline), added) > 0) {
+                break;
+            }
+        }
+        return inline.offset();
+    }
+
+    @Override
+    protected void link(byte[] name, byte[] value) {
+        members().put(name, value);
+        item.scores().put(ScoreIndex.key(decode(value), name), Bytes.EMPTY);
+    }
+
+    @Override
+    protected boolean unlink(byte[] name) {
+        byte[] value = members().get(name);
+        if (value != null) {
+            item.scores().delete(ScoreIndex.key(decode(value), name));
+        }
+        return value != null;
+    }
+
+    /** Estimates the bytes that it takes to copy a member, or to remove it as part of a range. */
+    private static long writtenBytes(Scored entry, boolean copied) {
+        int length = entry.member().length;
+        long entryBytes = (long) Write.OVERHEAD_BYTES + Math.min(length, Names.SHORTENED_BYTES);
+        if (Names.isLong(length)) {
+            return 3 * entryBytes + (copied ? length : 0);
+        }
+        return copied ? 2 * entryBytes : entryBytes;
+    }
+
+    /** Returns whether copying some members writes at most a number of bytes. */
+    private boolean copyFits(List<Selection> parts, long bytesMax) {
+        long bytes = 0;
+        for (Selection part : parts) {
+            try (ScoreCursor cursor = open(part)) {
+                for (Scored entry = cursor.next(); entry != null; entry = cursor.next()) {
+                    bytes += writtenBytes(entry, true);
+                    if (bytes > bytesMax) {
+                        return false;
+                    }
+                }
+            }
+        }
+        return true;
+    }
+
+    private void rebuildFrom(List<Selection> parts) {
+        var rest = new SortedSetValue(item.draft());
+        for (Selection part : parts) {
+            forEach(part, entry -> rest.add(entry.member(), entry.score()));
+        }
+        long deadline = item.deadline();
+        item.reset(Type.ZSET);
+        if (rest.size() > 0) {
+            item.install(rest.item);
+            item.setDeadline(deadline);
+        }
+    }
+
+    /** Deletes the members one by one, and their index keys as a range, which ties cannot bound. */
+    private void removeBetween(Scored lowest, Scored highest) {
+        byte[][] range = new byte[2][];
+        forEach(
+                Selection.between(Bound.at(lowest, false), Bound.at(highest, false), false),
+                entry -> {
+                    byte[] key = indexKey(entry);
+                    removeUnlinked(ScoreIndex.nameOf(key));
+                    if (ScoreIndex.mayTie(key)) {
+                        item.scores().delete(key);
+                    } else {
+                        range[0] = range[0] == null ? key : range[0];
+                        range[1] = key;
+                    }
+                });
+        if (range[0] != null) {
+            item.scores().deleteRange(Range.of(range[0], ScoreIndex.successor(range[1])));
+        }
+    }
+
+    private ScoreCursor open(Selection selection) {
+        return new ScoreCursor(
+                item.isInline() ? inlineSource(selection.reversed()) : indexSource(selection),
+                selection);
+    }
+
+    private ScoreCursor.Source inlineSource(boolean reversed) {
+        InlineMembers inline = inline();
+        if (!reversed) {
+            return () -> inline.next() ? current(inline) : null;
+        }
+        var entries = new ArrayDeque<Scored>();
+        while (inline.next()) {
+            entries.add(current(inline));
+        }
+        return entries::pollLast;
+    }
+
+    /** A lexicographic start is sought among the members with the first score. */
+    private ScoreCursor.Source indexSource(Selection selection) {
+        boolean reversed = selection.reversed();
+        Bound start = selection.start();
+        if (Double.isNaN(start.score())) {
+            start = new Bound(first(Selection.all(reversed)).score(), start.member(), false);
+        }
+        Bound end = selection.end();
+        if (Double.isNaN(end.score())) {
+            end = Selection.all(reversed).end();
+        }
+        return new ScoreIndex(item, reversed ? end : start, reversed ? start : end, reversed);
+    }
+
+    private Scored first(Selection selection) {
+        try (ScoreCursor cursor = open(selection)) {
+            return Objects.requireNonNull(cursor.next(), "the score index lacks a member");
+        }
+    }
+
+    private static byte[] indexKey(Scored entry) {
+        return ScoreIndex.key(entry.score(), Names.stored(entry.member()));
+    }
+
+    private static Scored current(InlineMembers inline) {
+        return new Scored(inline.member(), decode(inline.value()));
+    }
+
+    private static byte[] encode(double score) {
+        return Bytes.ofLong(Double.doubleToLongBits(score + 0.0));
+    }
+
+    private static double decode(byte[] value) {
+        return ByteBuffer.wrap(value).getDouble();
+    }
+}

@@ -1,0 +1,124 @@
+package dev.logkv.server.type.string;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.build.Effort;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.testing.RespClient;
+import dev.logkv.server.testing.TestServer;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests strings, counters and bits, inline and in pages. */
+class StringCommandsTest {
+    @RegisterExtension final TestServer server = new TestServer();
+
+    @Test
+    void set_withConditionsAndDeadlines_appliesThem() {
+        server.expect("SET k 1 XX", "nil");
+        server.expect("SET k 1 NX PX 1500", "+OK");
+        server.expect("SET k 2 NX GET", "1");
+        server.expect("SET k 3 KEEPTTL GET", "1");
+        server.expect("PTTL k", ":1500");
+        server.expect("INCRBY k 4", ":7");
+        server.expect("TTL k", ":2");
+        server.expect("GETSET k 8", "7");
+        server.expect("TTL k", ":-1");
+        server.expect("SET k 1 EX 0", "-ERR invalid expire time in 'set' command");
+        server.expect("SET k 1 EX 1 PX 1", "-ERR syntax error");
+        server.expect("MSETNX other 1 k 2", ":0");
+        server.expect("MGET other k", "[nil, 8]");
+        server.expect("GETDEL k", "8");
+        server.expect("DBSIZE", ":0");
+    }
+
+    @Test
+    void counters_atTheirLimits_failAndKeepTheValue() {
+        server.expect("SET n 9223372036854775806", "+OK");
+        server.expect("INCR n", ":9223372036854775807");
+        server.expect("INCR n", "-ERR increment or decrement would overflow");
+        server.expect("INCRBYFLOAT n inf", "-ERR increment would produce NaN or Infinity");
+        server.expect("GET n", "9223372036854775807");
+        server.expect("SET price 4411.99", "+OK");
+        server.expect("INCR price", "-ERR value is not an integer or out of range");
+        server.expect("INCRBYFLOAT price 0.01", "4412");
+    }
+
+    @Test
+    void setbit_farIntoAString_storesOnlyThePagesThatItTouches() {
+        server.expect("SETBIT users 4294967295 1", ":0");
+        server.expect("SETBIT users 7 1", ":0");
+
+        server.expect("STRLEN users", ":536870912");
+        int counted = Effort.of(100_000, StringValue.BYTES_MAX - 1); // bytes at either end
+        server.expect("BITCOUNT users 0 " + (counted - 1), ":1");
+        server.expect("BITCOUNT users -" + counted + " -1", ":1");
+        server.expect("BITCOUNT users -" + 8L * counted + " -2 BIT", ":0");
+        server.expect("SETBIT few 100000 1", ":0");
+        server.expect("BITCOUNT few", ":1");
+        server.expect("DEL few", ":1");
+        server.expect("GETBIT users 4294967295", ":1");
+        server.expect(
+                "APPEND users x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+        assertThat(server.elements()).isEqualTo(2);
+    }
+
+    @Test
+    void randomEdits_acrossPageBoundaries_matchAnArray() {
+        var random = new Random(7);
+        RespClient client = server.client();
+        var model = new StringBuilder();
+        for (int step = 0; step < Effort.of(600, 30_000); step++) {
+            byte[] bytes =
+                    new byte
+                            [1
+                                    + random.nextInt(
+                                            random.nextBoolean()
+                                                    ? 20
+                                                    : 3 * StringValue.PAGE_BYTES)];
+            random.nextBytes(bytes);
+            int offset =
+                    Math.max(
+                            0,
+                            random.nextInt(6) * StringValue.PAGE_BYTES
+                                    + random.nextInt(5)
+                                    - 2
+                                    - (random.nextBoolean() ? bytes.length : 0));
+            switch (random.nextInt(5)) {
+                case 0 -> {
+                    model = new StringBuilder(Text.of(bytes));
+                    client.call("SET", "k", bytes);
+                }
+                case 1 ->
+                        assertThat(client.call("APPEND", "k", bytes))
+                                .isEqualTo(":" + model.append(Text.of(bytes)).length());
+                default -> {
+                    model.setLength(Math.max(model.length(), offset + bytes.length));
+                    model.replace(offset, offset + bytes.length, Text.of(bytes));
+                    assertThat(client.call("SETRANGE", "k", offset, bytes))
+                            .isEqualTo(":" + model.length());
+                }
+            }
+            int from = random.nextInt(model.length());
+            int last = from + random.nextInt(model.length() - from);
+            String part = model.substring(from, last + 1);
+            assertThat(client.call("GET", "k")).isEqualTo(model.toString());
+            assertThat(client.call("GETRANGE", "k", from, last)).isEqualTo(part);
+            assertThat(client.call("BITCOUNT", "k", from, last))
+                    .isEqualTo(":" + part.chars().map(Integer::bitCount).sum());
+        }
+        server.expect("DEL k", ":1");
+        assertThat(server.elements()).isZero();
+    }
+
+    @Test
+    void lcs_withIndexes_listsTheRunsFromTheEnd() {
+        server.run("MSET a ohmytext b mynewtext");
+
+        server.expect("LCS a b", "mytext");
+        server.expect(
+                "LCS a b IDX WITHMATCHLEN",
+                "[matches, [[[:4, :7], [:5, :8], :4], [[:2, :3], [:0, :1], :2]], len, :6]");
+    }
+}
