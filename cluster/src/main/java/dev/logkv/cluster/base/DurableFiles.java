@@ -1,0 +1,109 @@
+package dev.logkv.cluster.base;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** File operations that survive a power loss once they have returned. */
+public final class DurableFiles {
+    private DurableFiles() {}
+
+    /** Replaces a small file atomically, with a checksum after the content. */
+    public static void write(Path file, byte[] content) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(
+                next,
+                ByteBuffer.allocate(content.length + Integer.BYTES)
+                        .put(content)
+                        .putInt(checksum(content))
+                        .array());
+        sync(next);
+        move(next, file);
+    }
+
+    /** Returns what {@link #write} has written, or null if the file does not exist. */
+    public static byte @Nullable [] read(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return null;
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        int length = bytes.length - Integer.BYTES;
+        byte[] content = Arrays.copyOf(bytes, Math.max(length, 0));
+        if (length <= 0 || ByteBuffer.wrap(bytes).getInt(length) != checksum(content)) {
+            throw new IOException(file + " is corrupt");
+        }
+        return content;
+    }
+
+    public static void createDirectories(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectories(parent(directory));
+            Files.createDirectories(directory);
+            sync(parent(directory));
+        }
+    }
+
+    /** Renames a file or a directory within its directory. */
+    public static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync(parent(to));
+    }
+
+    /** Fsyncs a file or a directory. Windows can do that only for files. */
+    public static void sync(Path path) throws IOException {
+        boolean isDirectory = Files.isDirectory(path);
+        if (!isDirectory || !System.getProperty("os.name", "").startsWith("Windows")) {
+            try (var channel =
+                    FileChannel.open(
+                            path,
+                            isDirectory ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** Deletes a directory, if it exists. A crash leaves all or nothing under its name. */
+    public static void deleteTree(Path directory) throws IOException {
+        Path doomed = directory.resolveSibling(directory.getFileName() + ".deleted");
+        deleteRecursively(doomed);
+        if (Files.exists(directory)) {
+            move(directory, doomed);
+            deleteRecursively(doomed);
+        }
+    }
+
+    /** Deletes a file or a directory, if it exists, neither atomically nor durably. */
+    public static void deleteRecursively(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+                for (Path child : children) {
+                    deleteRecursively(child);
+                }
+            } catch (DirectoryIteratorException e) {
+                throw e.getCause();
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNull(path.toAbsolutePath().getParent());
+    }
+
+    private static int checksum(byte[] content) {
+        var crc = new CRC32C();
+        crc.update(content);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.logkv.cluster.base;
+
+import dev.logkv.server.spi.NodeAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the fields of an entry, a record or a message, big-endian. Not thread-safe. */
+public final class Encoder {
+    /** The newest format version, which is the first byte of everything that is encoded. */
+    public static final int VERSION = 1;
+
+    private ByteBuffer buffer = ByteBuffer.allocate(256);
+
+    public Encoder() {
+        putByte(VERSION);
+    }
+
+    public Encoder putByte(int value) {
+        room(1).put((byte) value);
+        return this;
+    }
+
+    public Encoder putBoolean(boolean value) {
+        return putByte(value ? 1 : 0);
+    }
+
+    public Encoder putInt(int value) {
+        room(Integer.BYTES).putInt(value);
+        return this;
+    }
+
+    public Encoder putLong(long value) {
+        room(Long.BYTES).putLong(value);
+        return this;
+    }
+
+    public Encoder putUuid(UUID value) {
+        return putLong(value.getMostSignificantBits()).putLong(value.getLeastSignificantBits());
+    }
+
+    /** Writes a length, which is -1 for null, and the bytes. */
+    public Encoder putArray(byte @Nullable [] value) {
+        if (value == null) {
+            return putInt(-1);
+        }
+        room(Integer.BYTES + value.length).putInt(value.length).put(value);
+        return this;
+    }
+
+    public Encoder putString(String value) {
+        return putArray(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public Encoder putAddress(NodeAddress address) {
+        return putString(address.host()).putInt(address.port()).putInt(address.raftPort());
+    }
+
+    /** Writes a count and the elements. */
+    public <T> Encoder putAll(Collection<T> elements, Consumer<T> writer) {
+        putInt(elements.size());
+        elements.forEach(writer);
+        return this;
+    }
+
+    public byte[] toBytes() {
+        return Arrays.copyOf(buffer.array(), buffer.position());
+    }
+
+    private ByteBuffer room(int bytes) {
+        if (buffer.remaining() < bytes) {
+            buffer =
+                    ByteBuffer.allocate(buffer.capacity() + Math.max(bytes, buffer.capacity()))
+                            .put(buffer.flip());
+        }
+        return buffer;
+    }
+}

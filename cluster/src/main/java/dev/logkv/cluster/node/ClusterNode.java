@@ -1,0 +1,410 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.Resources;
+import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.placement.Reports;
+import dev.logkv.cluster.raft.PeerNetwork;
+import dev.logkv.cluster.raft.Peers;
+import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.cluster.replica.LocalShard;
+import dev.logkv.cluster.replica.ReplicaListener;
+import dev.logkv.cluster.replica.ShardReplica;
+import dev.logkv.cluster.replica.ShardResources;
+import dev.logkv.cluster.replica.SnapshotSource;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Topology;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running member of a cluster. It creates the node's parts, gives each what it uses, and drives
+ * those that are periodic. The package's documentation lists its threads.
+ */
+final class ClusterNode implements Cluster, ReplicaListener {
+    private static final long TICK_MILLIS = 100;
+    private static final long CHORES_MILLIS = 500;
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final NodeDirectory directory;
+    private final PeerNetwork network;
+    private final NodeClock clock;
+    private final ClusterView view;
+    private final ShardResources resources;
+    private final Gossip gossip;
+    private final Broadcast broadcast;
+    private final Administration administration;
+    private final SnapshotSource snapshots;
+    private final Problems problems;
+    private final Map<Integer, LocalShard> shards = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService ticks =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("logkv-cluster").daemon().factory());
+
+    /** Runs what may block. */
+    private final ScheduledExecutorService chores =
+            Executors.newScheduledThreadPool(
+                    2, Thread.ofPlatform().name("logkv-cluster-admin-", 0).daemon().factory());
+
+    private final long run = new SecureRandom().nextLong();
+    private final AtomicLong serial = new AtomicLong();
+    private final AtomicBoolean isChangePending = new AtomicBoolean();
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+    private volatile @Nullable Observer observer;
+    private volatile Topology topology;
+
+    // The thread of the ticks only.
+    private long exchangedNanos;
+
+    ClusterNode(
+            NodeSettings settings,
+            Identity identity,
+            NodeDirectory directory,
+            PeerNetwork network,
+            RaftHost raft,
+            NodeClock clock)
+            throws IOException {
+        this.directory = directory;
+        this.network = network;
+        this.clock = clock;
+        var peers = new Peers(network, identity);
+        Resources stores = Resources.own(settings.memoryBytes());
+        resources =
+                new ShardResources(
+                        raft,
+                        peers,
+                        store -> settings.storeOptions().apply(store).resources(stores),
+                        settings.memoryBytes(),
+                        new Semaphore(1));
+        view = new ClusterView(identity.id(), directory.placement(), clock);
+        problems = new Problems(clock);
+        gossip = new Gossip(view, peers, raft, clock, this::report, this::adopt);
+        broadcast = new Broadcast(view, peers, clock);
+        administration = new Administration(view, peers, clock, this::replica, this::adopt);
+        snapshots =
+                new SnapshotSource(
+                        directory.node().resolve("outgoing"), this::replica, peers, view, clock);
+        snapshots.start();
+        view.reports().retain(view.placement());
+        view.reports().add(report());
+        topology = TopologyView.of(view, this::replica);
+    }
+
+    @Override
+    public void start(Observer server) {
+        observer = server;
+        gossip.start();
+        broadcast.start(server::received);
+        administration.start();
+        Placement placement = view.placement();
+        for (int index = 0; index < placement.replicas().size(); index++) {
+            if (Files.exists(directory.shard(placement.shard(index)).root())) {
+                startShard(index);
+            }
+        }
+        changed();
+        var _ = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+                chores.scheduleWithFixedDelay(
+                        this::doChores, 0, CHORES_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public Topology topology() {
+        return topology;
+    }
+
+    @Override
+    public void publish(Publication publication) {
+        broadcast.publish(publication);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> configure(String name, String value) {
+        return administer(() -> administration.configure(name, value));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> remove(String memberId) {
+        return administer(() -> administration.remove(memberId));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> rebalance() {
+        return refreshAfter(CompletableFuture.supplyAsync(administration::rebalance, chores));
+    }
+
+    @Override
+    public CompletableFuture<List<Digest>> digests() {
+        return CompletableFuture.supplyAsync(
+                () ->
+                        replicas()
+                                .map(replica -> replica.replicaStore().digest())
+                                .sorted(Comparator.comparingInt(Digest::shard))
+                                .toList(),
+                chores);
+    }
+
+    @Override
+    public void handOver() {
+        view.beginStop();
+        changed();
+        long start = clock.nanos();
+        while (!hasEnded.get()
+                && clock.nanos() - start < HANDOVER_TIMEOUT.toNanos()
+                && replicas().anyMatch(this::awaitsSuccessor)) {
+            RetryException.pause();
+        }
+        refreshAfter(CompletableFuture.completedFuture(true)).join();
+    }
+
+    @Override
+    public void close() {
+        hasEnded.set(true);
+        chores.shutdownNow();
+        ticks.close();
+        shards.values().forEach(LocalShard::beginClose);
+        network.close();
+        try (directory;
+                RaftHost _ = resources.raft()) {
+            for (LocalShard shard : shards.values()) {
+                if (!shard.awaitClose(CLOSE_TIMEOUT)) {
+                    throw new IllegalStateException(
+                            "a replica has not stopped in "
+                                    + CLOSE_TIMEOUT.toSeconds()
+                                    + " seconds");
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            network.close();
+        }
+    }
+
+    @Override
+    public void attach(Replica replica) {
+        observer().attach(replica);
+    }
+
+    @Override
+    public CompletableFuture<?> detach(Replica replica) {
+        return observer().detach(replica);
+    }
+
+    /** Runs a tick soon, which tells the server and the other nodes. */
+    @Override
+    public void changed() {
+        if (isChangePending.compareAndSet(false, true)) {
+            try {
+                ticks.execute(this::tick);
+            } catch (RejectedExecutionException _) {
+                // The node is closing.
+            }
+        }
+    }
+
+    @Override
+    public void fail(String problem, Throwable cause) {
+        if (hasEnded.compareAndSet(false, true)) {
+            observer()
+                    .failed(
+                            new IllegalStateException(
+                                    problem + ": " + Problems.rootMessage(cause), cause));
+        } else {
+            Problems.LOG.log(Level.DEBUG, problem, cause);
+        }
+    }
+
+    /** Learns of a committed placement. An old one is ignored. */
+    synchronized void adopt(Placement next) {
+        if (next.version() <= view.placement().version() || hasEnded.get()) {
+            return;
+        }
+        try {
+            directory.save(next);
+        } catch (IOException e) {
+            fail("cannot store the placement", e);
+        }
+        view.setPlacement(next);
+        changed();
+    }
+
+    /** Returns this node's replica of a shard if it is running, or null. */
+    @Nullable ShardReplica replica(int index) {
+        LocalShard shard = shards.get(index);
+        return shard == null ? null : shard.replica();
+    }
+
+    ClusterView view() {
+        return view;
+    }
+
+    Peers peers() {
+        return resources.peers();
+    }
+
+    private Observer observer() {
+        return Objects.requireNonNull(observer, "the node has not started");
+    }
+
+    private void tick() {
+        try {
+            boolean hasChanged = isChangePending.getAndSet(false);
+            Placement current = view.placement();
+            if (current.member(view.id()) == null && hasEnded.compareAndSet(false, true)) {
+                observer().removed();
+            }
+            shards.values().removeIf(LocalShard::hasEnded);
+            for (int index = 0; index < current.replicas().size() && !hasEnded.get(); index++) {
+                if (current.replicas().get(index).contains(view.id())
+                        && !shards.containsKey(index)) {
+                    startShard(index);
+                }
+            }
+            replicas().forEach(ShardReplica::checkTimeout);
+            Report report = report();
+            Reports reports = view.reports();
+            reports.retain(current);
+            reports.add(report);
+            view.clocks().retain(reports::isReachable);
+            if (hasChanged
+                    || clock.nanos() - exchangedNanos
+                            >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {
+                exchangedNanos = clock.nanos();
+                gossip.exchange(report);
+            }
+            publishTopology(hasChanged);
+        } catch (RuntimeException | Error e) {
+            fail("the node has failed", e);
+        }
+    }
+
+    private void publishTopology(boolean hasChanged) {
+        Topology before = topology;
+        Topology after = TopologyView.of(view, this::replica);
+        topology = after;
+        boolean hasNewLeader = false;
+        for (Topology.Shard shard : after.shards()) {
+            if (!Objects.equals(shard.leader(), before.shards().get(shard.index()).leader())) {
+                hasNewLeader = true;
+                if (view.id().equals(shard.leader())) {
+                    Problems.info(
+                            "shard " + shard.index() + ": this node leads in term " + shard.term());
+                }
+            }
+        }
+        if (hasChanged || hasNewLeader) {
+            observer().topologyChanged();
+        }
+    }
+
+    private void doChores() {
+        try {
+            network.retain(
+                    view.placement().members().stream()
+                            .map(member -> member.address().forNodes())
+                            .collect(Collectors.toSet()));
+            if (!view.clocks().agrees(clock.millis(), true)) {
+                problems.warn(
+                        "this node's clock differs from most others' by more than 2 seconds, so it leads no shard");
+            }
+            snapshots.closeIdle();
+            administration.adoptCommitted();
+            administration.forgetLeavers();
+        } catch (IOException | RuntimeException e) {
+            if (!hasEnded.get()) {
+                problems.warn(Problems.rootMessage(e));
+            }
+        }
+    }
+
+    private Report report() {
+        long millis = clock.millis();
+        return new Report(
+                view.id(),
+                run,
+                serial.incrementAndGet(),
+                Encoder.VERSION,
+                view.placement().version(),
+                millis,
+                shards.values().stream()
+                        .mapToLong(LocalShard::headroomBytes)
+                        .reduce(directory.root().toFile().getUsableSpace(), Math::min),
+                view.mayLead(),
+                shards.values().stream().map(shard -> shard.report(millis)).toList());
+    }
+
+    private void startShard(int index) {
+        var shard =
+                new LocalShard(
+                        directory.shard(view.placement().shard(index)),
+                        resources,
+                        view,
+                        clock,
+                        this);
+        shard.start();
+        shards.put(index, shard);
+    }
+
+    private Stream<ShardReplica> replicas() {
+        return shards.values().stream().flatMap(shard -> Stream.ofNullable(shard.replica()));
+    }
+
+    /** Returns whether a replica leads or is handing over, and another voter could take over. */
+    private boolean awaitsSuccessor(ShardReplica replica) {
+        return (replica.leads() || replica.isSuspended())
+                && replica.configuration().voters().stream()
+                        .flatMap(
+                                voter ->
+                                        Stream.ofNullable(
+                                                voter.equals(view.id())
+                                                        ? null
+                                                        : view.reports().recent(voter)))
+                        .anyMatch(Report::mayLead);
+    }
+
+    private CompletableFuture<@Nullable Void> administer(Runnable action) {
+        return refreshAfter(CompletableFuture.runAsync(action, chores))
+                .<@Nullable Void>thenApply(_ -> null);
+    }
+
+    /** Completes when the topology shows what an action has done. */
+    private <T extends @Nullable Object> CompletableFuture<T> refreshAfter(
+            CompletableFuture<T> action) {
+        return action.whenCompleteAsync((_, _) -> tick(), ticks);
+    }
+}

@@ -1,0 +1,182 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.raft.PeerNetwork;
+import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.ClusterProvider;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens a node's directory, and founds or joins a cluster if it is not a member's yet. */
+public final class NodeOpener {
+    /** How long a joining node waits for the cluster, which may be starting at the same time. */
+    private static final Duration JOIN_PATIENCE = Duration.ofSeconds(60);
+
+    /** Ratis caches the end of each log, and has a direct buffer that counts against -Xmx too. */
+    private static final long SHARD_HEAP_BYTES = 16 << 20;
+
+    private NodeOpener() {}
+
+    /** Implements {@link ClusterProvider#recordedAddress}. */
+    public static Optional<NodeAddress> recordedAddress(Path directory) {
+        try {
+            return Optional.ofNullable(NodeDirectory.identity(directory)).map(Identity::address);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Implements {@link ClusterProvider#open}.
+     *
+     * @param monotonic the node's monotonic clock, in nanoseconds
+     */
+    public static Cluster open(NodeSettings settings, LongSupplier monotonic) {
+        var clock = new NodeClock(settings.clock(), monotonic);
+        var opened = new ArrayDeque<Closeable>();
+        try {
+            Identity recorded = NodeDirectory.identity(settings.directory());
+            check(settings, recorded);
+            boolean recovers = settings.start() instanceof NodeSettings.Recover;
+            String id = recorded == null || recovers ? Identity.newId() : recorded.id();
+            var network = new PeerNetwork(settings.credentials());
+            opened.push(network);
+            // Before the directory changes, so that a port in use leaves it as it was.
+            var raft = new RaftHost(id, settings, network, clock);
+            opened.push(raft);
+            int shards = recorded == null ? prepare(settings) : 0;
+            var directory = new NodeDirectory(settings.directory());
+            opened.push(directory);
+            if (!Objects.equals(recorded, NodeDirectory.identity(settings.directory()))) {
+                throw new IllegalStateException(
+                        "another node has started in " + settings.directory());
+            }
+            Identity identity =
+                    recorded != null
+                            ? resume(directory, network, settings, recorded, id)
+                            : settings.start() instanceof NodeSettings.Join join
+                                    ? join(directory, network, join, id, settings.address(), clock)
+                                    : Founding.found(directory, settings, id, shards, Map.of());
+            var node = new ClusterNode(settings, identity, directory, network, raft, clock);
+            opened.clear();
+            return node;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        } finally {
+            opened.forEach(NodeOpener::closeAfterFailure);
+        }
+    }
+
+    private static void closeAfterFailure(Closeable part) {
+        try {
+            part.close();
+        } catch (IOException | RuntimeException e) {
+            Problems.LOG.log(Level.DEBUG, "cannot close a node that has failed to start", e);
+        }
+    }
+
+    private static void check(NodeSettings settings, @Nullable Identity recorded) {
+        Path directory = settings.directory();
+        boolean recovers = settings.start() instanceof NodeSettings.Recover;
+        if (recorded == null && (recovers || settings.start() instanceof NodeSettings.Restart)) {
+            throw new IllegalStateException(
+                    directory + " does not belong to a member of a cluster");
+        }
+        if (recorded != null && settings.start() instanceof NodeSettings.Found) {
+            throw new IllegalStateException(
+                    directory
+                            + " already belongs to a member of a cluster; start it without --cluster-init. If that flag stayed, the node would found an empty cluster after losing its disk");
+        }
+        if (recorded != null && !recovers && !recorded.address().equals(settings.address())) {
+            throw new IllegalStateException(
+                    "the other nodes know this one as "
+                            + recorded.address().forClients()
+                            + " with Raft port "
+                            + recorded.address().raftPort()
+                            + "; to change that, remove it from the cluster and let it join with an empty directory");
+        }
+    }
+
+    /** Returns the identity of a directory that is a member's. Only a recovery changes it. */
+    private static Identity resume(
+            NodeDirectory directory,
+            PeerNetwork network,
+            NodeSettings settings,
+            Identity recorded,
+            String id)
+            throws IOException {
+        if (settings.start() instanceof NodeSettings.Recover(String cluster)) {
+            return new Recovery(directory, settings, () -> {}).run(recorded, cluster, id, network);
+        }
+        Recovery.checkFinished(directory, recorded);
+        return recorded;
+    }
+
+    /** Returns the number of shards of a new cluster, or 0 for a node that joins. */
+    private static int prepare(NodeSettings settings) {
+        if (settings.start() instanceof NodeSettings.Found(int shards)) {
+            checkHeap(shards);
+            return StoreAdoption.forFounding(settings.directory(), shards, settings.preparer());
+        }
+        StoreAdoption.forJoining(settings.directory());
+        return 0;
+    }
+
+    private static void checkHeap(int shards) {
+        if (shards * SHARD_HEAP_BYTES > Runtime.getRuntime().maxMemory()) {
+            throw new IllegalStateException(
+                    String.format(
+                            Locale.ROOT,
+                            "the first three nodes hold all %d shards, which needs a heap of at least %,d MiB; set -Xmx in LOGKV_JAVA_OPTIONS",
+                            shards,
+                            (shards * SHARD_HEAP_BYTES) >> 20));
+        }
+    }
+
+    private static Identity join(
+            NodeDirectory directory,
+            PeerNetwork network,
+            NodeSettings.Join join,
+            String id,
+            NodeAddress address,
+            NodeClock clock)
+            throws IOException {
+        var problems = new Problems(clock);
+        Placement placement =
+                RetryException.retry(
+                        clock,
+                        JOIN_PATIENCE,
+                        () -> {
+                            try {
+                                return Administration.requestJoin(
+                                        network, join.member().get(), id, address);
+                            } catch (UncheckedIOException | RetryException e) {
+                                problems.warn("cannot join yet: " + e.getMessage());
+                                throw new RetryException(
+                                        "cannot join the cluster: " + e.getMessage());
+                            }
+                        });
+        var identity = new Identity(placement.cluster(), id, address);
+        directory.becomeMember(identity, placement);
+        Problems.info("joined the cluster " + placement.cluster() + " as " + placement.name(id));
+        return identity;
+    }
+}

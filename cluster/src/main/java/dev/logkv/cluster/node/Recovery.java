@@ -1,0 +1,277 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.cluster.base.Decoder;
+import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.base.UnusableException;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.raft.PeerNetwork;
+import dev.logkv.cluster.raft.RaftDirectory;
+import dev.logkv.cluster.replica.Applied;
+import dev.logkv.cluster.replica.ReplicaStore;
+import dev.logkv.cluster.replica.ShardDirectory;
+import dev.logkv.server.spi.NodeSettings;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Founds a new cluster from the directory of a node whose cluster has lost its majority for good.
+ *
+ * <p>All entries of the Raft logs are applied, since an acknowledged write may be only there. Some
+ * may never have been committed, so the stores must not return to the old cluster. A progress file
+ * is therefore written first, and the node does not start otherwise while it exists. The same call
+ * resumes after a crash.
+ */
+final class Recovery {
+    /** The file by which the operator gives up a shard of which no copy is left. */
+    private static final String ABANDONED = "abandoned";
+
+    /**
+     * How far a recovery has come.
+     *
+     * @param placement of the old cluster
+     * @param isReplayed whether the stores have all entries durably, so that the logs may be gone
+     */
+    record Progress(Placement placement, boolean isReplayed) {
+        byte[] encode() {
+            return new Encoder().putArray(placement.encode()).putBoolean(isReplayed).toBytes();
+        }
+
+        static Progress decode(byte[] bytes) {
+            var in = new Decoder(bytes, "the progress of a recovery");
+            return new Progress(Placement.decode(in.getArray()), in.getBoolean());
+        }
+    }
+
+    private final NodeDirectory directory;
+    private final NodeSettings node;
+    private final Runnable crashPoint;
+
+    /**
+     * Creates the recovery of a directory.
+     *
+     * @param crashPoint runs after each durable step; tests throw from it
+     */
+    Recovery(NodeDirectory directory, NodeSettings node, Runnable crashPoint) {
+        this.directory = directory;
+        this.node = node;
+        this.crashPoint = crashPoint;
+    }
+
+    /**
+     * Checks that a member may start normally.
+     *
+     * @throws IllegalStateException if a recovery has begun and has not founded its cluster
+     */
+    static void checkFinished(NodeDirectory directory, Identity recorded) throws IOException {
+        if (progress(directory, recorded) != null) {
+            throw new IllegalStateException(
+                    "the recovery of %s was interrupted; start the node with --cluster-recover %s"
+                            .formatted(directory.root(), recorded.cluster()));
+        }
+    }
+
+    /**
+     * Recovers the directory, and returns the node's new identity.
+     *
+     * @param cluster the id of the lost cluster, as the operator gave it
+     * @throws IllegalStateException if the recovery is refused
+     */
+    Identity run(Identity recorded, String cluster, String id, PeerNetwork network)
+            throws IOException {
+        if (!recorded.cluster().toString().equalsIgnoreCase(cluster)) {
+            throw new IllegalStateException(
+                    "%s belongs to the cluster %s, not to '%s'. Give that id to recover it; after a recovery, start the node without --cluster-recover"
+                            .formatted(directory.root(), recorded.cluster(), cluster));
+        }
+        Progress progress = progress(directory, recorded);
+        if (progress == null || !progress.isReplayed()) {
+            Placement old = directory.placement();
+            checkStopped(old, recorded, network);
+            checkShards(old);
+            save(new Progress(old, false));
+            progress = save(new Progress(replayAll(old), true));
+        }
+        Placement old = progress.placement();
+        for (int index = 0; index < old.replicas().size(); index++) {
+            Files.deleteIfExists(directory.shard(old.shard(index)).root().resolve(ABANDONED));
+        }
+        Identity identity =
+                Founding.found(directory, node, id, old.replicas().size(), old.settings());
+        crashPoint.run();
+        Files.delete(file(directory));
+        warn(
+                "recovered from the cluster "
+                        + old.cluster()
+                        + ". Writes that only the lost nodes had are gone, and writes that were never acknowledged may appear."
+                        + " Let the other nodes join with empty directories, and remove --cluster-recover from this node's command");
+        return identity;
+    }
+
+    /** Returns null if no recovery of this cluster has begun. The file may be an earlier one's. */
+    private static @Nullable Progress progress(NodeDirectory directory, Identity recorded)
+            throws IOException {
+        byte[] bytes = DurableFiles.read(file(directory));
+        Progress progress = bytes == null ? null : Progress.decode(bytes);
+        return progress != null && progress.placement().cluster().equals(recorded.cluster())
+                ? progress
+                : null;
+    }
+
+    private Progress save(Progress progress) throws IOException {
+        DurableFiles.write(file(directory), progress.encode());
+        crashPoint.run();
+        return progress;
+    }
+
+    private static Path file(NodeDirectory directory) {
+        return directory.node().resolve("recovery");
+    }
+
+    /** Any running member may still serve a shard, whose writes the new cluster would lack. */
+    private static void checkStopped(Placement old, Identity self, PeerNetwork network) {
+        var stranger =
+                new Report("", 0, 0, Encoder.VERSION, Long.MAX_VALUE, 0, 0, false, List.of());
+        Encoder request = stranger.writeTo(new Encoder().putUuid(old.cluster()));
+        var answers = new LinkedHashMap<Placement.Member, CompletableFuture<Boolean>>();
+        for (Placement.Member member : old.members()) {
+            if (!member.id().equals(self.id())) {
+                answers.put(
+                        member,
+                        network.send(
+                                        member.address().forNodes(),
+                                        PeerNetwork.Method.REPORT,
+                                        request)
+                                .handle((_, failure) -> failure == null));
+            }
+        }
+        answers.values().removeIf(answer -> !answer.join());
+        if (!answers.isEmpty()) {
+            throw new IllegalStateException(
+                    "nodes of the cluster are still running: %s. It needs no recovery if a majority of each shard's replicas can start. Otherwise stop all its nodes first"
+                            .formatted(answers.keySet()));
+        }
+    }
+
+    private void checkShards(Placement old) throws IOException {
+        var problems = new ArrayList<String>();
+        for (int index = 0; index < old.replicas().size(); index++) {
+            if (isAbandoned(old.shard(index))) {
+                continue;
+            }
+            try {
+                open(old.shard(index)).close();
+            } catch (UnusableException e) {
+                problems.add(
+                        "shard %s: %s (it was assigned to %s)"
+                                .formatted(
+                                        index,
+                                        e.getMessage(),
+                                        String.join(
+                                                ", ",
+                                                old.replicas().get(index).stream()
+                                                        .map(old::name)
+                                                        .toList())));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException(
+                    "cannot recover %s yet; %s. For each, copy the directory shards/N from a stopped survivor, or move a restored backup to shards/N/store. To start a shard empty, leave only a file shards/N/%s"
+                            .formatted(directory.root(), String.join("; ", problems), ABANDONED));
+        }
+    }
+
+    private boolean isAbandoned(ShardId shard) {
+        ShardDirectory files = directory.shard(shard);
+        return Files.exists(files.root().resolve(ABANDONED)) && !Files.exists(files.store());
+    }
+
+    private ReplicaStore open(ShardId shard) throws IOException, UnusableException {
+        RaftDirectory raft = directory.shard(shard).raft();
+        long indexMin = raft.exists() ? raft.indexMin() : -1;
+        Path path = directory.shard(shard).store();
+        ReplicaStore store = ReplicaStore.open(path, shard, node.storeOptions().apply(path));
+        if (store.applied().index() < indexMin) {
+            store.close();
+            throw new UnusableException("the store is older than the start of the Raft log");
+        }
+        return store;
+    }
+
+    /** Returns the newest placement, which may have been only in the log of shard 0. */
+    private Placement replayAll(Placement old) throws IOException {
+        Placement newest = old;
+        for (int index = 0; index < old.replicas().size(); index++) {
+            ShardId shard = old.shard(index);
+            if (isAbandoned(shard)) {
+                warn(shard + ": abandoned; it starts empty");
+                continue;
+            }
+            try (ReplicaStore store = open(shard)) {
+                replay(store, directory.shard(shard).raft());
+                Placement stored = ReplicaStore.placement(store.store());
+                newest = stored != null && stored.version() > newest.version() ? stored : newest;
+            } catch (UnusableException e) {
+                throw new IllegalStateException(shard + ": " + e.getMessage(), e);
+            }
+            crashPoint.run();
+        }
+        return newest;
+    }
+
+    private static void replay(ReplicaStore store, RaftDirectory raft) throws IOException {
+        Applied before = store.applied();
+        var isStale = new AtomicBoolean();
+        try {
+            if (raft.exists()) {
+                raft.readLog(
+                        entry -> {
+                            if (entry.index() == before.index()) {
+                                // A snapshot has replaced the store, and superseded this log.
+                                isStale.set(entry.term() != before.term());
+                            } else if (entry.index() > before.index() && !isStale.get()) {
+                                store.apply(entry);
+                            }
+                        });
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read the Raft log after entry %s: %s. Copy the shard from another survivor, or delete %s to continue without the rest"
+                            .formatted(
+                                    store.applied().index(), Problems.rootMessage(e), raft.root()),
+                    e);
+        } finally {
+            store.sync();
+        }
+        Applied after = store.applied();
+        warn(
+                "%s: recovered up to entry %s of term %s, as of %s; %s"
+                        .formatted(
+                                raft.shard(),
+                                after.index(),
+                                after.term(),
+                                Instant.ofEpochMilli(after.millis()),
+                                raft.exists()
+                                        ? after.index()
+                                                - before.index()
+                                                + " entries were only in the Raft log"
+                                        : "there is no Raft log, which may have had later writes"));
+    }
+
+    private static void warn(String message) {
+        Problems.LOG.log(Level.WARNING, message);
+    }
+}

@@ -1,0 +1,309 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Options;
+import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.Problems;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Turns a directory into a node's, before the node founds or joins a cluster. Layout:
+ * docs/format/cluster.md.
+ *
+ * <p>The marker is durable before any file of a store moves, and the store gets its final name only
+ * when it is complete. So no open sees a partial store, and the same call resumes after a crash.
+ * The files are renamed, not copied, which keeps the store's id, backup holds and named feeds.
+ */
+final class StoreAdoption {
+    /** Named like the newest possible manifest. On disk: never change. */
+    static final String MARKER = "999999999999.manifest";
+
+    /** A manifest header of format version 65535, which no release reads. On disk: never change. */
+    private static final String MARKER_HEADER =
+            "4c4f474b560d0a1a0400ffff2c000000" + "00".repeat(16) + "ff0fa5d4e800000045b99560";
+
+    private static final String MARKER_TEXT =
+            "\nThis directory belongs to a LogKV cluster node. Do not delete this file.\n";
+
+    private static final String SHARDS = "shards";
+    private static final String STORE = "store";
+    private static final String LOCK = "LOCK";
+    private static final String UNFINISHED = ".tmp";
+    private static final String UNFINISHED_MARKER = "marker" + UNFINISHED;
+
+    /** Segments, tables, manifests and loads, which are numbered, and holds. */
+    private static final Pattern STORE_FILE =
+            Pattern.compile(
+                    "(\\p{Nd}{12}\\.(log|values|table|manifest|load|unload|loaded)|.+\\.hold)(\\..+)?");
+
+    /** Names that say nothing about what a directory is used for. */
+    private static final Pattern NEUTRAL =
+            Pattern.compile(
+                    "node|shards(\\.tmp.*)?|marker\\.tmp|LOCK(\\.new)?|READERS|lost\\+found|\\..*"
+                            + "|System Volume Information|\\$RECYCLE\\.BIN");
+
+    private final Path directory;
+    private final Runnable crashPoint;
+
+    /**
+     * Creates an adoption of a directory, which need not exist.
+     *
+     * @param crashPoint runs after each change to the file system; tests throw from it
+     */
+    StoreAdoption(Path directory, Runnable crashPoint) {
+        this.directory = directory;
+        this.crashPoint = crashPoint;
+    }
+
+    /**
+     * Prepares a directory for founding a cluster. Afterwards every shard has a store, which is
+     * empty in a new cluster.
+     *
+     * @param shards 0 for as many as the directory has, and at least one
+     * @param preparer is given a store in the directory itself, before that store moves
+     * @return the number of shards
+     * @throws IllegalStateException if the directory cannot found such a cluster
+     */
+    static int forFounding(Path directory, int shards, Consumer<LogKV> preparer) {
+        return new StoreAdoption(directory, () -> {}).found(shards, preparer);
+    }
+
+    /**
+     * Prepares a directory for joining a cluster.
+     *
+     * @throws IllegalStateException if it has data or foreign files
+     */
+    static void forJoining(Path directory) {
+        new StoreAdoption(directory, () -> {}).join();
+    }
+
+    int found(int shards, Consumer<LogKV> preparer) {
+        try {
+            checkNotNested();
+            if (!storeFiles(directory).isEmpty()) {
+                adoptStore(shards, preparer);
+            }
+            if (Files.isDirectory(unfinishedStore())) {
+                rename(unfinishedStore(), store(0));
+            }
+            checkNotForeign();
+            int present = checkShards(shards);
+            mark();
+            return present > 0 ? present : createShards(Math.max(1, shards));
+        } catch (IOException e) {
+            throw failure(e);
+        } catch (LogKVException e) {
+            throw new IllegalStateException(
+                    "cannot found a cluster in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    void join() {
+        try {
+            if (!storeFiles(directory).isEmpty() || !shardNames().isEmpty()) {
+                throw new IllegalStateException(
+                        directory
+                                + " contains data, but a joining node gets all its data from the cluster."
+                                + " Use an empty directory, or found a cluster from this one with --cluster-init");
+            }
+            checkNotNested();
+            checkNotForeign();
+            mark();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Moves the files of the store in the directory itself to the unfinished store. */
+    private void adoptStore(int shards, Consumer<LogKV> preparer) throws IOException {
+        if (shards > 1) {
+            throw new IllegalStateException(
+                    "the store in %s founds one shard, not %s. Omit --shards, or use an empty directory"
+                            .formatted(directory, shards));
+        }
+        List<String> present = shardNames();
+        if (isMarked() ? Files.exists(store(0)) || present.size() > 1 : !present.isEmpty()) {
+            throw new IllegalStateException(
+                    "%s contains both a store and the directory '%s'. Move one of them away"
+                            .formatted(directory, SHARDS));
+        }
+        if (!isMarked()) {
+            Options options = Options.builder().compression(LogKV.compressionOf(directory)).build();
+            try (LogKV store = LogKV.open(directory, options)) {
+                FoundingStores.checkPosition(store, directory, 0, 1);
+                preparer.accept(store);
+            }
+        }
+        try (FileChannel lock = open(directory.resolve(LOCK))) {
+            if (lock.tryLock() == null) {
+                throw new IllegalStateException(directory + " is in use by another process");
+            }
+            mark();
+            moveStoreFiles();
+        }
+    }
+
+    private void moveStoreFiles() throws IOException {
+        Path target = unfinishedStore();
+        DurableFiles.createDirectories(target);
+        crashPoint.run();
+        for (String name : storeFiles(directory)) {
+            Files.move(
+                    directory.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            crashPoint.run();
+        }
+    }
+
+    /** Returns the number of shards that have a store, after checking that none is missing. */
+    private int checkShards(int shards) throws IOException {
+        List<String> names = shardNames();
+        var origins = new ArrayList<String>();
+        for (int shard = 0; shard < names.size(); shard++) {
+            if (storeFiles(store(shard)).isEmpty()) {
+                throw new IllegalStateException(
+                        "there is no store in %s, although %s contains %s. Restore every shard, numbered from 0"
+                                .formatted(store(shard), directory.resolve(SHARDS), names));
+            }
+            FoundingStores.checkHasNoLog(store(shard).resolveSibling("raft"));
+            try (LogKV store = LogKV.openReadOnly(store(shard))) {
+                FoundingStores.checkPosition(store, store(shard), shard, names.size());
+                origins.add(
+                        "shard "
+                                + shard
+                                + " starts from "
+                                + FoundingStores.origin(store, store(shard)));
+            }
+        }
+        if (shards != 0 && !names.isEmpty() && shards != names.size()) {
+            throw new IllegalStateException(
+                    "%s has the stores of %s shards, not %s. Omit --shards: the number cannot change"
+                            .formatted(directory, names.size(), shards));
+        }
+        origins.forEach(Problems::info);
+        return names.size();
+    }
+
+    /** Creates all stores atomically, so that a missing shard always means missing data. */
+    private int createShards(int shards) throws IOException {
+        Path unfinished = directory.resolve(SHARDS + UNFINISHED);
+        DurableFiles.deleteTree(unfinished);
+        for (int shard = 0; shard < shards; shard++) {
+            Path store = unfinished.resolve(Integer.toString(shard), STORE);
+            DurableFiles.createDirectories(store);
+            LogKV.open(store).close();
+            crashPoint.run();
+        }
+        rename(unfinished, directory.resolve(SHARDS));
+        return shards;
+    }
+
+    private void checkNotNested() throws IOException {
+        Path path = Files.exists(directory) ? directory.toRealPath() : directory.toAbsolutePath();
+        for (; path.getParent() != null; path = path.getParent()) {
+            if (path.endsWith(SHARDS) && Files.exists(path.resolveSibling(MARKER))) {
+                throw new IllegalStateException(
+                        "%s is inside the directory of the cluster node %s"
+                                .formatted(directory, path.getParent()));
+            }
+        }
+    }
+
+    private void checkNotForeign() throws IOException {
+        if (isMarked()) {
+            return;
+        }
+        for (String name : list(directory)) {
+            if (!NEUTRAL.matcher(name).matches()) {
+                throw new IllegalStateException(
+                        "%s contains '%s', and is neither a store nor a node's directory. Use an empty directory"
+                                .formatted(directory, name));
+            }
+        }
+    }
+
+    private boolean isMarked() {
+        return Files.exists(directory.resolve(MARKER));
+    }
+
+    private void mark() throws IOException {
+        DurableFiles.createDirectories(directory);
+        if (isMarked()) {
+            DurableFiles.sync(
+                    directory); // the process that renamed it may have crashed before the sync
+            return;
+        }
+        Path unfinished = directory.resolve(UNFINISHED_MARKER);
+        Files.write(unfinished, HexFormat.of().parseHex(MARKER_HEADER));
+        Files.writeString(
+                unfinished, MARKER_TEXT, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        crashPoint.run();
+        rename(unfinished, directory.resolve(MARKER));
+    }
+
+    private Path store(int shard) {
+        return directory.resolve(SHARDS, Integer.toString(shard), STORE);
+    }
+
+    private Path unfinishedStore() {
+        return store(0).resolveSibling(STORE + ".adopting");
+    }
+
+    private List<String> shardNames() throws IOException {
+        return list(directory.resolve(SHARDS)).stream()
+                .filter(name -> !name.startsWith("."))
+                .toList();
+    }
+
+    private static List<String> storeFiles(Path store) throws IOException {
+        return list(store).stream()
+                .filter(name -> STORE_FILE.matcher(name).matches() && !name.equals(MARKER))
+                .toList();
+    }
+
+    /** Returns the sorted names in a directory, or none if it does not exist. */
+    private static List<String> list(Path path) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /** Renames within a directory, durably, and after the moves into what is renamed. */
+    private void rename(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            DurableFiles.sync(from);
+            DurableFiles.sync(directory);
+        }
+        DurableFiles.move(from, to);
+        crashPoint.run();
+    }
+
+    private static FileChannel open(Path lock) throws IOException {
+        return FileChannel.open(
+                lock,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private UncheckedIOException failure(IOException e) {
+        return new UncheckedIOException(
+                "cannot prepare the node's directory " + directory + ": " + e, e);
+    }
+}

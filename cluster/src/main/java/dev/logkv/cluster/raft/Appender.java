@@ -1,0 +1,126 @@
+package dev.logkv.cluster.raft;
+
+import dev.logkv.cluster.base.NodeClock;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ratis's sender of the log to one follower, which runs on a thread of its own at the leader.
+ *
+ * <p>Two corrections concern snapshots. Ratis expects a notified follower to install one through
+ * it, whereas a replica fetches its own, which may take minutes. So the notifications are paced,
+ * and they end when the follower's store reaches the log. The other two concern latency: every
+ * round waits for this thread, so it must neither miss a wake-up nor get one for nothing.
+ */
+final class Appender extends GrpcLogAppender {
+    private static final long NOTIFICATION_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A follower refuses entries without a predecessor once its snapshot index has advanced. */
+    private static final long ANSWER_VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final String CLOCK_PARAMETER = "logkv.clock";
+
+    private final AwaitForSignal signal = new LatchedSignal();
+    private final NodeClock clock;
+    private long notifiedNanos;
+
+    private Appender(
+            RaftServer.Division server, LeaderState state, FollowerInfo follower, NodeClock clock) {
+        super(server, state, follower);
+        this.clock = clock;
+        notifiedNanos = clock.nanos() - NOTIFICATION_INTERVAL_NANOS;
+    }
+
+    /** Passes the clock through Ratis to the senders that it creates. */
+    static void setClock(Parameters parameters, NodeClock clock) {
+        parameters.put(CLOCK_PARAMETER, clock, NodeClock.class);
+    }
+
+    /** The RPC type through which Ratis creates this class. It is instantiated by name. */
+    static final class Rpc implements RpcType {
+        @Override
+        public String name() {
+            return Rpc.class.getName();
+        }
+
+        @Override
+        public RpcFactory newFactory(Parameters parameters) {
+            return new GrpcFactory(parameters) {
+                @Override
+                public LogAppender newLogAppender(
+                        RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+                    return new Appender(
+                            server,
+                            state,
+                            follower,
+                            parameters.getNonNull(CLOCK_PARAMETER, NodeClock.class));
+                }
+            };
+        }
+    }
+
+    @Override
+    public @Nullable TermIndex shouldNotifyToInstallSnapshot() {
+        TermIndex start = super.shouldNotifyToInstallSnapshot();
+        FollowerInfo follower = getFollower();
+        // Ratis would notify forever if the follower's snapshot ends just before the log starts.
+        if (start == null
+                || (follower.hasAttemptedToInstallSnapshot()
+                        && clock.nanos() - notifiedNanos < ANSWER_VALID_NANOS
+                        && follower.getNextIndex() >= start.getIndex()
+                        && follower.getNextIndex() == follower.getSnapshotIndex() + 1)) {
+            return null;
+        }
+        // It would also notify in a busy loop while the follower fetches the snapshot.
+        LockSupport.parkNanos(notifiedNanos + NOTIFICATION_INTERVAL_NANOS - clock.nanos());
+        notifiedNanos = clock.nanos();
+        return start;
+    }
+
+    /** Ratis also wakes the sender after each reply, when there is usually nothing to send. */
+    @Override
+    public void notifyLogAppender() {
+        if (shouldSendAppendEntries()) {
+            signal.signal();
+        }
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    /** Ratis loses a signal that precedes the wait, which delays an entry until a heartbeat. */
+    private static final class LatchedSignal extends AwaitForSignal {
+        private final Semaphore signals = new Semaphore(0);
+
+        LatchedSignal() {
+            super("appender");
+        }
+
+        @Override
+        public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            boolean signaled = signals.tryAcquire(time, unit);
+            signals.drainPermits();
+            return signaled;
+        }
+
+        @Override
+        public void signal() {
+            signals.release();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.logkv.cluster.raft;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.jspecify.annotations.Nullable;
+
+/** An entry of a Raft log: proposed data, a configuration of voters, or neither. Immutable. */
+public final class LogEntry {
+    private final LogEntryProto proto;
+
+    LogEntry(LogEntryProto proto) {
+        this.proto = proto;
+    }
+
+    /** Returns the configuration with which a new group starts. */
+    public static LogEntry firstConfiguration(Voter founder) {
+        var voters =
+                RaftConfigurationProto.newBuilder().addPeers(founder.toRatis().getRaftPeerProto());
+        return new LogEntry(LogEntryProto.newBuilder().setConfigurationEntry(voters).build());
+    }
+
+    /** Reads what {@link #encode} has written. */
+    public static LogEntry decode(byte[] bytes) throws IOException {
+        return new LogEntry(LogEntryProto.parseFrom(bytes));
+    }
+
+    public long term() {
+        return proto.getTerm();
+    }
+
+    public long index() {
+        return proto.getIndex();
+    }
+
+    public LogPosition position() {
+        return new LogPosition(term(), index());
+    }
+
+    public boolean isConfiguration() {
+        return proto.hasConfigurationEntry();
+    }
+
+    /** Returns the bytes that were proposed, or null if Raft itself has added the entry. */
+    public @Nullable ByteBuffer data() {
+        return proto.hasStateMachineLogEntry()
+                ? proto.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()
+                : null;
+    }
+
+    /** Returns the length of {@link #encode}. */
+    public int bytes() {
+        return proto.getSerializedSize();
+    }
+
+    /** Returns the entry as Ratis's protobuf message. On disk: never change. */
+    public byte[] encode() {
+        return proto.toByteArray();
+    }
+}

@@ -1,0 +1,251 @@
+package dev.logkv.cluster.raft;
+
+import dev.logkv.cluster.base.Decoder;
+import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.server.spi.NodeSettings;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests between nodes that are not Raft's. They are a second gRPC service on the Raft port,
+ * and so share its mutual TLS. Thread-safe.
+ */
+public final class PeerNetwork implements Closeable {
+    /** A silent connection is probed after this time, and closed after as long again. */
+    public static final long PING_SECONDS = 10;
+
+    /** After a partition, a new attempt succeeds sooner than an old one that TCP keeps delaying. */
+    private static final int CONNECT_MILLIS = 3_000;
+
+    private static final String SERVICE = "logkv.Cluster";
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+    static {
+        // The Netty inside Ratis would otherwise load native libraries from temporary files. It is
+        // first used here, because a RaftHost needs a network.
+        for (String name : List.of("transport.noNative", "handler.ssl.noOpenSsl")) {
+            System.getProperties()
+                    .putIfAbsent("org.apache.ratis.thirdparty.io.netty." + name, "true");
+        }
+    }
+
+    /** A kind of request. On the wire: never rename. */
+    public enum Method {
+        REPORT(5),
+        PUBLISH(5),
+        JOIN(15),
+        REMOVE(15),
+        REBALANCE(15),
+        CONFIGURE(15),
+        OPEN_SNAPSHOT(60),
+        READ_SNAPSHOT(15),
+        CLOSE_SNAPSHOT(5);
+
+        private final long timeoutSeconds;
+
+        Method(long timeoutSeconds) {
+            this.timeoutSeconds = timeoutSeconds;
+        }
+    }
+
+    /** Serves a request. It may block, and refuses with an {@link IllegalStateException}. */
+    public interface Handler {
+        void handle(Decoder request, Encoder reply) throws IOException;
+    }
+
+    private final @Nullable GrpcTlsConfig tls;
+    private final Map<Method, Handler> handlers = new ConcurrentHashMap<>();
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+    public PeerNetwork(NodeSettings.@Nullable Credentials credentials) {
+        tls = credentials == null ? null : RaftSettings.tls(credentials);
+    }
+
+    @Nullable GrpcTlsConfig tls() {
+        return tls;
+    }
+
+    public void serve(Method method, Handler handler) {
+        handlers.put(method, handler);
+    }
+
+    ServerServiceDefinition service() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(SERVICE);
+        for (Method method : Method.values()) {
+            service.addMethod(
+                    descriptor(method),
+                    ServerCalls.asyncUnaryCall((request, reply) -> answer(method, request, reply)));
+        }
+        return service.build();
+    }
+
+    /**
+     * Sends a request to a Raft address. The result fails with an {@link IllegalStateException},
+     * which is a {@link RetryException} unless the node has refused for good.
+     */
+    public CompletableFuture<Decoder> send(String address, Method method, Encoder request) {
+        var result = new CompletableFuture<byte[]>();
+        ManagedChannel channel = channels.computeIfAbsent(address, this::connect);
+        ClientCalls.asyncUnaryCall(
+                channel.newCall(
+                        descriptor(method),
+                        CallOptions.DEFAULT.withDeadlineAfter(
+                                method.timeoutSeconds, TimeUnit.SECONDS)),
+                request.toBytes(),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(byte[] reply) {
+                        result.complete(reply);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        result.completeExceptionally(translate(channel, address, failure));
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        return result.thenApply(reply -> new Decoder(reply, "a reply from " + address));
+    }
+
+    /** Sends a request like {@link #send}, and waits for the reply. */
+    public Decoder call(String address, Method method, Encoder request) {
+        try {
+            return send(address, method, request).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Closes the connections to all other addresses. */
+    public void retain(Set<String> addresses) {
+        for (String address : List.copyOf(channels.keySet())) {
+            ManagedChannel channel = addresses.contains(address) ? null : channels.remove(address);
+            if (channel != null) {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    /** Fails the requests in progress. */
+    @Override
+    public void close() {
+        retain(Set.of());
+    }
+
+    private void answer(Method method, byte[] request, StreamObserver<byte[]> observer) {
+        var reply = new Encoder();
+        try {
+            Handler handler = handlers.get(method);
+            if (handler == null) {
+                throw new RetryException("the node is starting");
+            }
+            handler.handle(new Decoder(request, "a request from another node"), reply);
+        } catch (IOException | RuntimeException e) {
+            Status status =
+                    e instanceof RetryException ? Status.ABORTED : Status.FAILED_PRECONDITION;
+            observer.onError(status.withDescription(Problems.rootMessage(e)).asException());
+            return;
+        }
+        observer.onNext(reply.toBytes());
+        observer.onCompleted();
+    }
+
+    private static IllegalStateException translate(
+            ManagedChannel channel, String address, Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        String description = String.valueOf(status.getDescription());
+        return switch (status.getCode()) {
+            case FAILED_PRECONDITION -> new IllegalStateException(description);
+            case ABORTED -> new RetryException(description);
+            case DEADLINE_EXCEEDED -> new RetryException(address + " does not answer");
+            default -> {
+                channel.resetConnectBackoff();
+                yield new RetryException("cannot reach " + address + ": " + explain(failure));
+            }
+        };
+    }
+
+    /** Adds the likely cause to the messages of the JDK and gRPC for mismatched TLS settings. */
+    private static String explain(Throwable failure) {
+        String message = Problems.rootMessage(failure);
+        if (message.contains("certification path")) {
+            return "its certificate is not from this node's cluster CA";
+        }
+        if (message.contains("Received fatal alert")) {
+            return "it refuses this node's certificate, which must be from its cluster CA: "
+                    + message;
+        }
+        if (message.contains("not an SSL/TLS record")) {
+            return "it does not use cluster TLS, but this node does";
+        }
+        return message.contains("Network closed")
+                ? "it closed the connection; it has stopped, or its cluster TLS settings differ"
+                : message;
+    }
+
+    private ManagedChannel connect(String address) {
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forTarget(
+                                "dns:///" + address.replace("[", "%5B").replace("]", "%5D"))
+                        .proxyDetector(_ -> null)
+                        .disableRetry()
+                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                        .maxInboundMessageSize(MESSAGE_BYTES_MAX);
+        return (tls == null
+                        ? builder.usePlaintext()
+                        : builder.sslContext(GrpcUtil.buildSslContextForClient(tls)))
+                .build();
+    }
+
+    private static MethodDescriptor<byte[], byte[]> descriptor(Method method) {
+        return MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(SERVICE + "/" + method.name())
+                .build();
+    }
+
+    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+        @Override
+        public InputStream stream(byte[] message) {
+            return new ByteArrayInputStream(message);
+        }
+
+        @Override
+        public byte[] parse(InputStream message) {
+            try {
+                return message.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

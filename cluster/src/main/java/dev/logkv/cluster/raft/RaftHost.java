@@ -1,0 +1,116 @@
+package dev.logkv.cluster.raft;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.server.spi.NodeSettings;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.ExitUtils;
+
+/** The node's Ratis server, which runs the groups of all its replicas on one port. Thread-safe. */
+public final class RaftHost implements Closeable {
+    /** The state machines of the groups that are starting. */
+    private final Map<RaftGroupId, RatisStateMachine> machines = new ConcurrentHashMap<>();
+
+    private final Caller caller = new Caller();
+    private final RaftServer server;
+
+    /** Binds the Raft port, on which the network's requests are served too. */
+    public RaftHost(String id, NodeSettings settings, PeerNetwork network, NodeClock clock)
+            throws IOException {
+        ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
+        var parameters = new Parameters();
+        Appender.setClock(parameters, clock);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, _) ->
+                        builder.permitKeepAliveTime(PeerNetwork.PING_SECONDS / 2, TimeUnit.SECONDS)
+                                .addService(network.service())
+                                .intercept(
+                                        new RaftInterceptor(
+                                                id, machines::containsKey, this::division)));
+        if (network.tls() != null) {
+            GrpcConfigKeys.TLS.setConf(parameters, network.tls());
+        }
+        server =
+                RaftServer.newBuilder()
+                        .setServerId(RaftPeerId.valueOf(id))
+                        .setProperties(
+                                RaftSettings.properties(
+                                        settings, settings.directory().resolve("node")))
+                        .setParameters(parameters)
+                        .setStateMachineRegistry(
+                                group -> Objects.requireNonNull(machines.get(group)))
+                        .build();
+        try {
+            server.start();
+        } catch (ExitUtils.ExitException e) {
+            ExitUtils.clear();
+            server.getServerRpc().close();
+            throw new IOException(
+                    "cannot listen on the Raft port "
+                            + settings.bind().getHostAddress()
+                            + ":"
+                            + settings.address().raftPort()
+                            + ": "
+                            + Problems.rootMessage(e),
+                    e);
+        }
+    }
+
+    /** Starts a group from its files, whose log must continue the state machine. */
+    public synchronized RaftGroup start(RaftDirectory directory, StateMachine state)
+            throws IOException {
+        RaftGroupId group = RaftGroupId.valueOf(directory.shard().group());
+        var machine = new RatisStateMachine(state, caller);
+        machines.put(group, machine);
+        // Ratis has no directory per group, but reads this property whenever it starts one.
+        RaftServerConfigKeys.setStorageDir(
+                server.getProperties(), List.of(directory.root().toFile()));
+        try {
+            RaftGroup.check(
+                    server.groupManagement(
+                            GroupManagementRequest.newAdd(
+                                    caller.id(),
+                                    server.getId(),
+                                    caller.nextCall(),
+                                    org.apache.ratis.protocol.RaftGroup.valueOf(group),
+                                    false)));
+        } finally {
+            machines.remove(group);
+        }
+        return new RaftGroup(server, group, machine, caller);
+    }
+
+    /** Replaces Ratis's connections to a node, in the background. */
+    public void reconnect(String id) {
+        Thread.startVirtualThread(
+                () ->
+                        server.getServerRpc()
+                                .handleException(
+                                        RaftPeerId.valueOf(id),
+                                        new IOException("reconnect"),
+                                        true));
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+
+    private RaftServer.Division division(RaftGroupId group) throws IOException {
+        return server.getDivision(group);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.logkv.cluster.raft;
+
+import dev.logkv.cluster.base.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.function.CheckedFunction;
+
+/**
+ * Keeps three rules of Raft that Ratis's server does not:
+ *
+ * <ul>
+ *   <li>It answers requests for any node, so a new node at a voter's address would count as that.
+ *   <li>It grants a vote before the rename of the vote's file is durable.
+ *   <li>It acknowledges an entry that is sent again, while the first copy still awaits its fsync.
+ * </ul>
+ *
+ * <p>Requests for a group that is starting are refused too. An append would start its follower
+ * thread, and Ratis would then fail to start the group.
+ */
+final class RaftInterceptor implements ServerInterceptor {
+    private final String id;
+    private final Predicate<RaftGroupId> isStarting;
+    private final CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions;
+
+    RaftInterceptor(
+            String id,
+            Predicate<RaftGroupId> isStarting,
+            CheckedFunction<RaftGroupId, RaftServer.Division, IOException> divisions) {
+        this.id = id;
+        this.isStarting = isStarting;
+        this.divisions = divisions;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        var syncing =
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void sendMessage(R reply) {
+                        super.sendMessage(durable(reply));
+                    }
+                };
+        return new SimpleForwardingServerCallListener<>(next.startCall(syncing, headers)) {
+            private boolean isRefused;
+
+            @Override
+            public void onMessage(Q request) {
+                Status refusal = refusal(request);
+                if (!isRefused && !refusal.isOk()) {
+                    isRefused = true;
+                    call.close(refusal, new Metadata());
+                }
+                if (!isRefused) {
+                    super.onMessage(request);
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isRefused) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    Status refusal(Object request) {
+        RaftRpcRequestProto header =
+                switch (request) {
+                    case AppendEntriesRequestProto append -> append.getServerRequest();
+                    case RequestVoteRequestProto vote -> vote.getServerRequest();
+                    case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
+                    case StartLeaderElectionRequestProto election -> election.getServerRequest();
+                    default -> null;
+                };
+        if (header == null) {
+            return Status.OK;
+        }
+        if (!header.getReplyId().toStringUtf8().equals(id)) {
+            return Status.NOT_FOUND.withDescription("this address now belongs to " + id);
+        }
+        return isStarting.test(ProtoUtils.toRaftGroupId(header.getRaftGroupId()))
+                ? Status.UNAVAILABLE.withDescription("the replica is starting")
+                : Status.OK;
+    }
+
+    /** Returns a reply that promises only what survives a power loss. */
+    @SuppressWarnings("unchecked") // a reply keeps its type
+    <R> R durable(R reply) {
+        if (reply instanceof RequestVoteReplyProto vote && vote.getServerReply().getSuccess()) {
+            syncVote(vote.getServerReply());
+        }
+        return reply instanceof AppendEntriesReplyProto append && append.getMatchIndex() >= 0
+                ? (R) limitToFlushed(append)
+                : reply;
+    }
+
+    private void syncVote(RaftRpcReplyProto header) {
+        try {
+            DurableFiles.sync(
+                    division(header).getRaftStorage().getStorageDir().getCurrentDir().toPath());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The leader repeats the entries that this refuses, until they are flushed. */
+    private AppendEntriesReplyProto limitToFlushed(AppendEntriesReplyProto reply) {
+        long flushed;
+        try {
+            flushed = division(reply.getServerReply()).getRaftLog().getFlushIndex();
+        } catch (IOException _) {
+            flushed = reply.getFollowerCommit(); // the group has just stopped
+        }
+        return reply.getMatchIndex() <= flushed
+                ? reply
+                : reply.toBuilder()
+                        .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+                        .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)
+                        .setMatchIndex(-1)
+                        .setNextIndex(flushed + 1)
+                        .build();
+    }
+
+    private RaftServer.Division division(RaftRpcReplyProto header) throws IOException {
+        return divisions.apply(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
+    }
+}

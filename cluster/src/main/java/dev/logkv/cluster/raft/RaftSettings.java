@@ -1,0 +1,125 @@
+package dev.logkv.cluster.raft;
+
+import dev.logkv.server.spi.NodeSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.security.TlsConf;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** The configuration of Ratis. */
+final class RaftSettings {
+    /** An entry, and what Ratis adds to it. */
+    static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf(RaftGroup.ENTRY_BYTES_MAX + 1024);
+
+    /** A follower waits between one and two of these timeouts before it starts an election. */
+    private static final TimeDuration ELECTION_TIMEOUT_MIN = millis(600);
+
+    private static final TimeDuration ELECTION_TIMEOUT_MAX = millis(1_000);
+
+    /** Segments are cached whole, and one of small entries takes eight times its size in heap. */
+    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("1MB");
+
+    private RaftSettings() {}
+
+    /**
+     * Returns the properties of a node.
+     *
+     * @param unused a directory without Raft groups, so that Ratis starts none by itself
+     */
+    static RaftProperties properties(NodeSettings node, Path unused) {
+        var properties = new RaftProperties();
+        RaftServerConfigKeys.setStorageDir(properties, List.of(unused.toFile()));
+        RaftServerConfigKeys.setRemovedGroupsDir(properties, unused.toFile());
+        configureNetwork(properties, node);
+        configureElections(properties);
+        configureLog(properties);
+        return properties;
+    }
+
+    /** Returns mutual TLS on the JDK's implementation. */
+    static GrpcTlsConfig tls(NodeSettings.Credentials credentials) {
+        try {
+            char[] password = {};
+            KeyStore keys = KeyStore.getInstance("JKS");
+            keys.load(null, password);
+            keys.setKeyEntry(
+                    "node",
+                    credentials.key(),
+                    password,
+                    credentials.chain().toArray(X509Certificate[]::new));
+            KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
+            factory.init(keys, password);
+            return GrpcTlsConfig.newBuilder()
+                    .setKeyManager(factory.getKeyManagers()[0])
+                    .setTrustCertificates(new TlsConf.CertificatesConf(credentials.authorities()))
+                    .setMutualTls(true)
+                    .setSslProvider(SslProvider.JDK)
+                    .setProtocols("TLSv1.3")
+                    .build();
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("cannot use the cluster's TLS key: " + e, e);
+        }
+    }
+
+    private static void configureNetwork(RaftProperties properties, NodeSettings node) {
+        RaftConfigKeys.Rpc.setType(properties, new Appender.Rpc());
+        GrpcConfigKeys.setUseEpoll(properties, false);
+        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("16MB"));
+        GrpcConfigKeys.Server.setHost(properties, node.bind().getHostAddress());
+        GrpcConfigKeys.Server.setPort(properties, node.address().raftPort());
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
+    }
+
+    private static void configureElections(RaftProperties properties) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ELECTION_TIMEOUT_MIN);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ELECTION_TIMEOUT_MAX);
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
+        // By default, a pause of a minute closes the server and leaves the process running.
+        RaftServerConfigKeys.setCloseThreshold(
+                properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
+        // A newcomer receives the log without a vote until it is this close.
+        RaftServerConfigKeys.setStagingCatchupGap(properties, 64);
+        RaftServerConfigKeys.setStagingTimeout(properties, millis(10_000));
+    }
+
+    private static void configureLog(RaftProperties properties) {
+        // The commit index need not be logged: the store's applied index bounds it from below.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT_SIZE);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SEGMENT_SIZE);
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
+        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));
+        RaftServerConfigKeys.Log.setWriteBufferSize(
+                properties, SizeInBytes.valueOf(ENTRY_LIMIT.getSize() + 8));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_LIMIT);
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 1_024);
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        // The leader only notifies a follower, which then fetches a snapshot itself.
+        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
+        // A restarted follower must hear from its leader within an election timeout.
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(
+                properties, "1ms,10, 200ms," + Integer.MAX_VALUE / 2);
+        // No request is ever retried, and the default would keep a minute of replies in the heap.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(500));
+    }
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.Range;
+import dev.logkv.cluster.base.Decoder;
+import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Write;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The content of an entry in a shard's Raft log. */
+public sealed interface Entry {
+    // On disk: never change.
+    int ROUND = 1;
+    int REWIND = 2;
+    int PLACE = 3;
+    int BARRIER = 4;
+
+    /**
+     * What a leader knew when it computed an entry. The entry is skipped unless it is logged in
+     * that term, and the predecessor is still the last accepted round or rewind.
+     */
+    record Basis(long term, long predecessor) {}
+
+    /** The effects of a round of commands, which may be none. */
+    record Round(Basis basis, long millis, List<Effects.Changes> changes) implements Entry {}
+
+    /** Sets the shard's time back, after most clocks were. */
+    record Rewind(Basis basis, long millis) implements Entry {}
+
+    /** Replaces the placement with the next version. Only shard 0 has these. */
+    record Place(Placement placement) implements Entry {}
+
+    /** Changes nothing. Its commit proves that the proposer was the leader. */
+    record Barrier() implements Entry {}
+
+    default byte[] encode() {
+        var out = new Encoder();
+        switch (this) {
+            case Round(Basis basis, long millis, List<Effects.Changes> changes) ->
+                    put(out.putByte(ROUND), basis)
+                            .putLong(millis)
+                            .putAll(changes, each -> put(out, each));
+            case Rewind(Basis basis, long millis) ->
+                    put(out.putByte(REWIND), basis).putLong(millis);
+            case Place(Placement placement) -> out.putByte(PLACE).putArray(placement.encode());
+            case Barrier _ -> out.putByte(BARRIER);
+        }
+        return out.toBytes();
+    }
+
+    /** Decodes an entry, or fails if a newer release wrote it. */
+    static Entry decode(ByteBuffer bytes) {
+        var in = new Decoder(bytes, "an entry of the Raft log");
+        int kind = in.getByte();
+        return switch (kind) {
+            case ROUND -> new Round(basis(in), in.getLong(), in.getAll(() -> changes(in)));
+            case REWIND -> new Rewind(basis(in), in.getLong());
+            case PLACE -> new Place(Placement.decode(in.getArray()));
+            case BARRIER -> new Barrier();
+            default ->
+                    throw new IllegalStateException(
+                            "a Raft log entry has the unknown kind " + kind);
+        };
+    }
+
+    private static Encoder put(Encoder out, Basis basis) {
+        return out.putLong(basis.term()).putLong(basis.predecessor());
+    }
+
+    private static Basis basis(Decoder in) {
+        return new Basis(in.getLong(), in.getLong());
+    }
+
+    private static void put(Encoder out, Effects.Changes changes) {
+        out.putString(changes.bucket())
+                .putAll(
+                        changes.deletedRanges(),
+                        range -> out.putArray(range.from()).putArray(range.to()))
+                .putAll(changes.writes(), write -> put(out, write));
+    }
+
+    private static Effects.Changes changes(Decoder in) {
+        return new Effects.Changes(
+                in.getString(),
+                in.getAll(() -> Range.of(in.getOptionalArray(), in.getOptionalArray())),
+                in.getAll(() -> write(in)));
+    }
+
+    private static void put(Encoder out, Write write) {
+        boolean expires = write.deadline() != Write.NO_DEADLINE;
+        out.putArray(write.key()).putArray(write.value()).putBoolean(expires);
+        if (expires) {
+            out.putLong(write.deadline());
+        }
+    }
+
+    private static Write write(Decoder in) {
+        return new Write(
+                in.getArray(),
+                in.getOptionalArray(),
+                in.getBoolean() ? in.getLong() : Write.NO_DEADLINE,
+                0);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.placement.Clocks;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.raft.RaftGroup;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The periodic duties of a replica while it leads: handing over, changing the voters and setting
+ * the shard's time back. It runs on the shard's thread. Not thread-safe.
+ *
+ * <p>Each step compares the group with the placement afresh, and remembers no plan. A new leader
+ * therefore continues a move wherever its predecessor stopped.
+ */
+final class Leadership {
+    /** A shard takes no commands during a handover, so one that does not work must end soon. */
+    private static final long HANDOVER_MILLIS_MAX = 2_000;
+
+    /** The time for the round that has begun to be appended, so that it is not refused. */
+    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+    /** After a failed handover that was only for balance, the next is tried after this time. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A successor has answered within this time, and lacks at most this many entries. */
+    private static final long SUCCESSOR_SILENCE_MILLIS_MAX = 600;
+
+    private static final long SUCCESSOR_LAG_MAX = 64;
+
+    /** The shard's time is set back if it is this far ahead, instead of standing still. */
+    private static final long REWIND_MILLIS = 2 * Clocks.TOLERANCE_MILLIS + 1_000;
+
+    private final ShardReplica replica;
+    private final ClusterView view;
+    private final NodeClock clock;
+    private final ReplicaListener listener;
+    private CompletableFuture<?> reconfiguration = CompletableFuture.completedFuture(true);
+    private long balanceNanos;
+
+    Leadership(ShardReplica replica, ClusterView view, NodeClock clock, ReplicaListener listener) {
+        this.replica = replica;
+        this.view = view;
+        this.clock = clock;
+        this.listener = listener;
+        balanceNanos = clock.nanos();
+    }
+
+    /**
+     * Hands over, changes the voters or corrects the time, if that is due.
+     *
+     * @param mustLeave whether the replica should not lead, whatever the placement says
+     */
+    void step(boolean mustLeave) {
+        if (!replica.leads()) {
+            return;
+        }
+        Placement placement = view.placement();
+        List<String> assigned = placement.replicas().get(replica.shard());
+        String preferred = placement.preferredLeader(replica.shard());
+        boolean leaves = mustLeave || !view.mayLead() || !assigned.contains(view.id());
+        boolean balances =
+                preferred != null
+                        && !preferred.equals(view.id())
+                        && clock.nanos() - balanceNanos >= 0;
+        if ((leaves || balances)
+                && reconfiguration.isDone()
+                && replica.configuration().isStable()) {
+            Optional<String> successor =
+                    successors().stream()
+                            .filter(id -> leaves || id.equals(preferred))
+                            .filter(
+                                    id ->
+                                            assigned.contains(id)
+                                                    || assigned.contains(view.id())
+                                                    || !view.mayLead())
+                            .min(
+                                    Comparator.comparingInt(
+                                            id ->
+                                                    Math.floorMod(
+                                                            assigned.indexOf(id),
+                                                            assigned.size() + 1)));
+            if (successor.isPresent()) {
+                handOver(successor.get());
+                return;
+            }
+        }
+        if (reconfiguration.isDone()) {
+            reconfiguration = Voters.adjust(view, replica);
+        }
+        rewindIfAhead();
+    }
+
+    private List<String> successors() {
+        Map<String, Long> lags = replica.group().lags();
+        var successors = new ArrayList<String>();
+        for (RaftGroup.Follower follower : replica.group().followers()) {
+            String id = follower.id();
+            Report report = view.reports().recent(id);
+            Report.Copy copy = report == null ? null : report.copy(replica.shard());
+            if (report != null
+                    && report.mayLead()
+                    && copy != null
+                    && copy.isRunning()
+                    && follower.silenceMillis() <= SUCCESSOR_SILENCE_MILLIS_MAX
+                    && lags.getOrDefault(id, Long.MAX_VALUE) <= SUCCESSOR_LAG_MAX) {
+                successors.add(id);
+            }
+        }
+        return successors;
+    }
+
+    private void handOver(String successor) {
+        replica.setSuspended(true);
+        try {
+            LockSupport.parkNanos(ROUND_NANOS);
+            boolean succeeded =
+                    replica.group()
+                            .transferLeadership(successor, HANDOVER_MILLIS_MAX)
+                            .orTimeout(2 * HANDOVER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                            .exceptionally(_ -> false)
+                            .join();
+            balanceNanos = clock.nanos() + (succeeded ? 0 : RETRY_NANOS);
+        } finally {
+            replica.setSuspended(false);
+            listener.changed();
+        }
+    }
+
+    private void rewindIfAhead() {
+        long now = clock.millis();
+        Applied applied = replica.replicaStore().applied();
+        if (applied.millis() - now > REWIND_MILLIS && replica.serves(now)) {
+            replica.commitAndWait(
+                    new Entry.Rewind(
+                            new Entry.Basis(replica.group().term(), applied.accepted()), now));
+            Problems.LOG.log(
+                    Level.WARNING,
+                    "shard "
+                            + replica.shard()
+                            + ": most clocks were set back from "
+                            + Instant.ofEpochMilli(applied.millis())
+                            + " to "
+                            + Instant.ofEpochMilli(now)
+                            + "; keys expire by the new time");
+        }
+    }
+}

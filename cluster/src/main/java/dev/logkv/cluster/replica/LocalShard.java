@@ -1,0 +1,418 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.LogKVException;
+import dev.logkv.Stats;
+import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.base.UnusableException;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.placement.Reports;
+import dev.logkv.cluster.raft.RaftDirectory;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings this node's replica of one shard into the state that the placement asks for, on a thread
+ * of its own. Thread-safe.
+ *
+ * <p>Whatever is wrong with a store, the remedy is the same: it is replaced by a snapshot from
+ * another replica, and the group is restarted on that. A new replica is one whose store is missing.
+ * The old store is deleted only when the new one is durable and verified; a crash between that and
+ * the rename leaves a missing store, and so leads to another copy.
+ *
+ * <p>A replica is deleted only when it is no longer assigned, and a leader reports a committed
+ * configuration without it that is at least as new as its own. Until then the shard may need its
+ * vote.
+ */
+public final class LocalShard {
+    private static final long STEP_MILLIS = 100;
+    private static final long RETRY_MILLIS = 500;
+    private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int BACKOFF_DOUBLINGS_MAX = 6;
+    private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private record Running(
+            ShardReplica replica,
+            Leadership leadership,
+            LogRetention retention,
+            Stalemate stalemate) {}
+
+    private final ShardDirectory directory;
+    private final ShardId shard;
+    private final RaftDirectory raft;
+    private final Path storePath;
+    private final Path incoming;
+    private final ShardResources resources;
+    private final ClusterView view;
+    private final NodeClock clock;
+    private final ReplicaListener listener;
+    private final Problems problems;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Thread thread;
+
+    private volatile @Nullable Running running;
+    private volatile @Nullable SnapshotFetch fetch;
+
+    /** Why the replica needs a snapshot; null if it does not. */
+    private volatile @Nullable String defect;
+
+    private volatile long storeBytes;
+    private volatile long headroomBytes = Long.MAX_VALUE;
+
+    // The rest is used by the shard's thread only.
+    private long measuredNanos;
+    private int attempts;
+
+    /** The index at which the leader has confirmed that a replica without files has no vote. */
+    private long clearedIndex = -1;
+
+    /** Each copy that fails costs its source a checkpoint, so the next one waits twice as long. */
+    private int failedCopies;
+
+    private long nextCopyNanos;
+
+    public LocalShard(
+            ShardDirectory directory,
+            ShardResources resources,
+            ClusterView view,
+            NodeClock clock,
+            ReplicaListener listener) {
+        this.directory = directory;
+        this.resources = resources;
+        this.view = view;
+        this.clock = clock;
+        this.listener = listener;
+        shard = directory.shard();
+        raft = directory.raft();
+        storePath = directory.store();
+        incoming = directory.incoming();
+        problems = new Problems(clock);
+        nextCopyNanos = clock.nanos();
+        measuredNanos = clock.nanos() - MEASURE_NANOS;
+        thread =
+                Thread.ofPlatform()
+                        .name("logkv-shard-" + shard.index())
+                        .daemon()
+                        .unstarted(this::run);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Returns whether the replica has been closed or deleted. */
+    public boolean hasEnded() {
+        return thread.getState() == Thread.State.TERMINATED;
+    }
+
+    public void beginClose() {
+        closing.countDown();
+    }
+
+    public boolean awaitClose(Duration timeout) throws InterruptedException {
+        return thread.join(timeout);
+    }
+
+    public @Nullable ShardReplica replica() {
+        Running current = running;
+        return current == null ? null : current.replica();
+    }
+
+    /** Returns the headroom of the store, or {@link Long#MAX_VALUE} if none is open. */
+    public long headroomBytes() {
+        return headroomBytes;
+    }
+
+    public Report.Copy report(long nodeMillis) {
+        ShardReplica replica = replica();
+        SnapshotFetch copying = fetch;
+        boolean serves = replica != null && replica.serves(nodeMillis);
+        return new Report.Copy(
+                shard.index(),
+                replica != null && defect == null,
+                serves,
+                replica == null ? 0 : replica.group().term(),
+                copying != null
+                        ? copying.index()
+                        : replica == null ? -1 : replica.replicaStore().applied().index(),
+                replica == null ? Report.Configuration.UNKNOWN : replica.configuration(),
+                replica != null && serves ? replica.group().lags() : Map.of(),
+                copying == null ? storeBytes : copying.receivedBytes(),
+                copying == null ? 0 : copying.totalBytes());
+    }
+
+    private void run() {
+        try {
+            try {
+                DurableFiles.deleteTree(incoming);
+                while (!mayDelete() && !closing.await(step(), TimeUnit.MILLISECONDS)) {
+                    // Each step says when the next is due.
+                }
+            } finally {
+                stop();
+            }
+            if (!isClosing()) {
+                DurableFiles.deleteTree(directory.root());
+                Problems.info(shard + ": deleted this node's replica, which has moved");
+            }
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            listener.fail(shard + " has failed", e);
+        }
+    }
+
+    /** Does what is due, and returns the milliseconds until the next step. */
+    private long step() throws IOException {
+        Running current = running;
+        try {
+            if (current == null && defect == null) {
+                open();
+            } else if (current == null) {
+                replaceStore(raft.exists() ? raft.indexMin() : clearedIndex);
+            } else if (!current.replica().group().isAlive()) {
+                stop(); // Ratis closes a group when it learns that it was removed
+                return RETRY_MILLIS;
+            } else {
+                maintain(current);
+            }
+            return STEP_MILLIS;
+        } catch (RetryException e) {
+            if (!isClosing()) {
+                problems.warn(shard + ": " + e.getMessage());
+            }
+            return RETRY_MILLIS;
+        }
+    }
+
+    private void open() throws IOException {
+        if (!raft.exists()) {
+            defect = "this node has no replica";
+            return;
+        }
+        try {
+            ReplicaStore store =
+                    ReplicaStore.open(storePath, shard, resources.storeOptions().apply(storePath));
+            try {
+                raft.alignWith(store.applied().position(), store.configuration());
+                var replica =
+                        new ShardReplica(store, raft, resources.raft(), view, clock, listener);
+                running =
+                        new Running(
+                                replica,
+                                new Leadership(replica, view, clock, listener),
+                                new LogRetention(
+                                        replica, raft, resources.memoryBytes(), view, clock),
+                                new Stalemate(replica, view, clock));
+                listener.attach(replica);
+                listener.changed();
+            } catch (IOException | RuntimeException e) {
+                throw new IOException(
+                        "cannot start from "
+                                + raft.root()
+                                + ": "
+                                + Problems.rootMessage(e)
+                                + ". If these files are corrupt and the other replicas run, delete that directory; the shard is then copied again");
+            } finally {
+                if (running == null) {
+                    store.close();
+                }
+            }
+        } catch (UnusableException e) {
+            setDefect(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void maintain(Running current) throws IOException {
+        ShardReplica replica = current.replica();
+        if (clock.nanos() - measuredNanos >= MEASURE_NANOS) {
+            measuredNanos = clock.nanos();
+            Stats stats = replica.store().stats();
+            storeBytes = stats.diskBytes();
+            headroomBytes = replica.store().headroomBytes();
+            if (stats.readOnlyReason().isPresent()) {
+                throw new IOException("the store is read-only: " + stats.readOnlyReason().get());
+            }
+            if (!stats.corruptFiles().isEmpty()) {
+                setDefect("the store has corrupt files");
+            }
+        }
+        if (replica.group().neededIndex() > replica.replicaStore().applied().index()) {
+            setDefect("the leader's log no longer has the entries that this replica needs");
+        }
+        if (current.stalemate().step()) {
+            setDefect(
+                    "it has missed a change of the voters, and no leader can be elected without it");
+        }
+        current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
+        current.leadership().step(defect != null);
+        if (defect != null && !replica.leads()) {
+            replaceStore(
+                    Math.max(
+                            replica.replicaStore().applied().index(),
+                            replica.group().neededIndex()));
+        }
+    }
+
+    private void setDefect(String reason) {
+        if (defect == null) {
+            defect = reason;
+            Problems.LOG.log(
+                    Level.WARNING, shard + " needs a snapshot from another replica: " + reason);
+        }
+    }
+
+    /** The old store is kept until the new one is complete, and the group runs until then. */
+    private void replaceStore(long indexMin) throws IOException {
+        Placement.Member source = chooseSource();
+        if (source == null
+                || clock.nanos() - nextCopyNanos < 0
+                || !resources.fetches().tryAcquire()) {
+            return;
+        }
+        var copying =
+                new SnapshotFetch(resources.peers(), source, () -> isClosing() || mayDelete());
+        fetch = copying;
+        try {
+            try {
+                copying.run(shard.index(), isCleared(), indexMin, incoming);
+            } catch (IOException | IllegalStateException | LogKVException e) {
+                attempts++;
+                if (copying.index() >= 0) {
+                    clearedIndex = isCleared() ? clearedIndex : copying.index();
+                    nextCopyNanos =
+                            clock.nanos()
+                                    + (BACKOFF_NANOS_MIN
+                                            << Math.min(failedCopies++, BACKOFF_DOUBLINGS_MAX));
+                }
+                DurableFiles.deleteTree(incoming);
+                throw new RetryException(
+                        "cannot get a snapshot from " + source + " yet: " + e.getMessage());
+            }
+            stop();
+            inheritFeeds();
+            DurableFiles.deleteTree(storePath);
+            DurableFiles.move(incoming, storePath);
+            if (!raft.exists()) {
+                createRaftFiles();
+            }
+            Problems.info(
+                    String.format(
+                            Locale.ROOT,
+                            "%s: installed a snapshot of %,d bytes from %s",
+                            shard,
+                            copying.totalBytes(),
+                            source));
+            clearedIndex = -1;
+            failedCopies = 0;
+            defect = null;
+            open();
+        } finally {
+            fetch = null;
+            resources.fetches().release();
+        }
+    }
+
+    /**
+     * Copies the holds of the old store's named change feeds to the new one, where they count as
+     * lost. Otherwise a consumer would start there as a new one, and miss changes silently.
+     */
+    private void inheritFeeds() throws IOException {
+        if (!Files.isDirectory(storePath)) {
+            return;
+        }
+        try (var holds = Files.newDirectoryStream(storePath, "feed%20*.hold")) {
+            for (Path hold : holds) {
+                Path copy = incoming.resolve(hold.getFileName());
+                Files.copy(hold, copy, StandardCopyOption.REPLACE_EXISTING);
+                DurableFiles.sync(copy);
+            }
+        }
+        DurableFiles.sync(incoming);
+    }
+
+    private void createRaftFiles() throws IOException {
+        try (ReplicaStore store =
+                ReplicaStore.open(storePath, shard, resources.storeOptions().apply(storePath))) {
+            raft.create(Objects.requireNonNull(store.configuration()));
+        } catch (UnusableException e) {
+            throw new RetryException("the snapshot is unusable: " + e.getMessage());
+        }
+    }
+
+    /** Any replica can replace a store, but only the leader knows whether this node has a vote. */
+    private Placement.@Nullable Member chooseSource() {
+        Placement placement = view.placement();
+        Reports.Leader leader = view.reports().leader(shard.index());
+        var sources = new ArrayList<Placement.Member>();
+        for (Placement.Member member : placement.members()) {
+            Report.Copy copy = view.reports().copy(member.id(), shard.index());
+            if (leader != null && leader.id().equals(member.id())) {
+                sources.addFirst(member);
+            } else if (copy != null && copy.isRunning() && isCleared()) {
+                sources.add(member);
+            }
+        }
+        sources.removeIf(member -> member.id().equals(view.id()));
+        return sources.isEmpty() || !(isAssigned() || raft.exists())
+                ? null
+                : sources.get(attempts % sources.size());
+    }
+
+    private boolean isCleared() {
+        return raft.exists() || clearedIndex >= 0;
+    }
+
+    private boolean isAssigned() {
+        return view.placement().replicas().get(shard.index()).contains(view.id());
+    }
+
+    private boolean mayDelete() {
+        Reports.Leader leader = isAssigned() ? null : view.reports().leader(shard.index());
+        ShardReplica replica = replica();
+        return leader != null
+                && leader.copy().configuration().excludes(view.id())
+                && (replica == null
+                        || replica.configuration().index()
+                                <= leader.copy().configuration().index());
+    }
+
+    private boolean isClosing() {
+        return closing.getCount() == 0;
+    }
+
+    private void stop() throws IOException {
+        ShardReplica replica = replica();
+        if (replica == null) {
+            return;
+        }
+        running = null;
+        headroomBytes = Long.MAX_VALUE;
+        try (ReplicaStore _ = replica.replicaStore()) {
+            replica.stop();
+            CompletableFuture<?> detached =
+                    isClosing()
+                            ? CompletableFuture.completedFuture(true)
+                            : listener.detach(replica);
+            while (!detached.isDone() && !isClosing()) {
+                RetryException.pause();
+            }
+        }
+        listener.changed();
+    }
+}

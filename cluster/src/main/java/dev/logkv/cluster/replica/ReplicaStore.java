@@ -1,0 +1,372 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Options;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.base.UnusableException;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.raft.LogEntry;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Replica;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of a replica, to which log entries are applied. Thread-safe.
+ *
+ * <p>A round's changes and the new {@link Applied} record are one batch, which is not synced. A
+ * crash may lose the last batches, but never half of one, so the store always says exactly where
+ * the Raft log must resume. The log is its write-ahead log, and is purged only up to {@link
+ * #synced}.
+ *
+ * <p>The store's compactions drop expired entries by the time of the last synced entry, not by the
+ * node's clock. With a later time, they could drop one that is still live in the state to which a
+ * crash returns the store.
+ */
+public final class ReplicaStore implements AutoCloseable {
+    // On disk: never change.
+    private static final byte[] APPLIED_KEY = key("applied");
+    private static final byte[] CONFIGURATION_KEY = key("configuration");
+    private static final byte[] PLACEMENT_KEY = key("placement");
+
+    /** An upper bound of the sequence numbers that the creation of a bucket takes. */
+    private static final int CREATION_SEQUENCES = 4;
+
+    private static final int REWIND_BATCH_KEYS = 256;
+
+    /**
+     * A failed apply stops the node, so it waits for compaction much longer than a client would.
+     */
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
+
+    private final LogKV store;
+    private final Bucket state;
+
+    /** The store's expiry clock: the last time that is durably applied. */
+    private final AtomicLong expiryMillis;
+
+    private volatile Applied applied;
+    private volatile Applied synced;
+    private Applied written;
+
+    private ReplicaStore(LogKV store, AtomicLong expiryMillis, Applied applied) {
+        this.store = store;
+        this.expiryMillis = expiryMillis;
+        this.state = store.bucket(Replica.STATE_BUCKET);
+        this.applied = applied;
+        this.written = applied;
+        store.sync();
+        this.synced = applied;
+        expiryMillis.set(applied.millis());
+    }
+
+    /**
+     * Opens the store of a shard.
+     *
+     * @throws UnusableException if it must be replaced by a snapshot
+     */
+    public static ReplicaStore open(Path directory, ShardId shard, Options.Builder options)
+            throws UnusableException {
+        if (!Files.isDirectory(directory)) {
+            throw new UnusableException("the store is missing");
+        }
+        var expiryMillis = new AtomicLong();
+        LogKV store = null;
+        try {
+            store = open(directory, options, expiryMillis);
+            Applied.Stored stored = stored(store);
+            if (stored == null || !stored.applied().shard().equals(shard)) {
+                throw new UnusableException(
+                        "the store does not belong to this shard of this cluster");
+            }
+            if (sequence(store) > stored.sequenceMax()) {
+                throw new UnusableException("the store was written by another program");
+            }
+            // Corruption of these must be found now, because applying entries reads them.
+            read(store, CONFIGURATION_KEY);
+            read(store, PLACEMENT_KEY);
+            var opened = new ReplicaStore(store, expiryMillis, stored.applied());
+            store = null;
+            return opened;
+        } catch (LogKVException.Corruption e) {
+            throw new UnusableException("the store is corrupt: " + e.getMessage());
+        } finally {
+            if (store != null) {
+                store.close();
+            }
+        }
+    }
+
+    /**
+     * Makes a store, which is created if it is missing, the start of a new shard's history.
+     *
+     * @param placement is stored in shard 0
+     */
+    public static void found(
+            Path directory,
+            ShardId shard,
+            Options.Builder options,
+            Consumer<LogKV> preparer,
+            Placement placement) {
+        var expiryMillis = new AtomicLong();
+        try (LogKV store = open(directory, options, expiryMillis)) {
+            Applied.Stored former = stored(store);
+            long millis = former == null ? 0 : former.applied().millis();
+            preparer.accept(store);
+            var founded =
+                    new ReplicaStore(store, expiryMillis, new Applied(shard, 0, -1, -1, millis));
+            founded.write(
+                    founded.applied,
+                    batch -> {
+                        batch.deleteRange(founded.state, Range.all());
+                        if (shard.index() == 0) {
+                            batch.put(founded.state, PLACEMENT_KEY, placement.encode());
+                        }
+                    });
+            store.sync();
+        }
+    }
+
+    /** Returns the applied record of any store, or null if it was never a replica. */
+    public static Applied.@Nullable Stored stored(LogKV store) {
+        byte[] bytes = read(store, APPLIED_KEY);
+        return bytes == null ? null : Applied.Stored.decode(bytes);
+    }
+
+    /** Returns the placement in any store, or null if it was never a replica of shard 0. */
+    public static @Nullable Placement placement(LogKV store) {
+        byte[] bytes = read(store, PLACEMENT_KEY);
+        return bytes == null ? null : Placement.decode(bytes);
+    }
+
+    public LogKV store() {
+        return store;
+    }
+
+    /** Returns the applied state. All of its changes are visible in the store. */
+    public Applied applied() {
+        return applied;
+    }
+
+    /** Returns the state that survives a power loss. This is the Raft snapshot. */
+    public Applied synced() {
+        return synced;
+    }
+
+    /** Returns the last applied configuration entry, or null before the first. */
+    @Nullable LogEntry configuration() throws IOException {
+        byte[] bytes = state.get(CONFIGURATION_KEY);
+        return bytes == null ? null : LogEntry.decode(bytes);
+    }
+
+    /** Applies the next entry of the log. Returns false if it was skipped. */
+    public synchronized boolean apply(LogEntry logged) {
+        if (logged.index() != applied.index() + 1) {
+            throw new IllegalStateException(
+                    "entry " + logged.index() + " cannot follow entry " + applied.index());
+        }
+        if (logged.isConfiguration()) {
+            // A snapshot must carry the configuration, as it replaces the entries up to it.
+            write(
+                    applied.after(logged),
+                    batch -> batch.put(state, CONFIGURATION_KEY, logged.encode()));
+            return true;
+        }
+        ByteBuffer data = logged.data();
+        Entry entry = data == null ? new Entry.Barrier() : Entry.decode(data);
+        switch (entry) {
+            case Entry.Round round when applied.matches(round.basis(), logged.term()) -> {
+                try {
+                    change(applied.accepting(logged, round.millis()), round.changes());
+                } catch (IllegalArgumentException e) {
+                    // Every replica's store refuses it alike, so a failure would stop them all.
+                    Problems.LOG.log(
+                            Level.ERROR, applied.shard() + ": skipped entry " + logged.index(), e);
+                    return skip(logged);
+                }
+            }
+            case Entry.Rewind rewind when applied.matches(rewind.basis(), logged.term()) ->
+                    rewind(applied.accepting(logged, rewind.millis()));
+            case Entry.Place(Placement next) when follows(next) ->
+                    write(
+                            applied.after(logged),
+                            batch -> batch.put(state, PLACEMENT_KEY, next.encode()));
+            case Entry.Barrier _ -> applied = applied.after(logged);
+            default -> {
+                return skip(logged);
+            }
+        }
+        return true;
+    }
+
+    /** Makes the applied state durable. Entries are applied meanwhile. */
+    public void sync() {
+        Applied target;
+        synchronized (this) {
+            target = applied;
+            if (target.equals(synced)) {
+                return;
+            }
+            if (!target.equals(written)) {
+                write(target, _ -> {});
+            }
+        }
+        store.sync();
+        synchronized (this) {
+            if (target.index() > synced.index()) {
+                synced = target;
+                expiryMillis.set(Math.min(target.millis(), applied.millis()));
+            }
+        }
+    }
+
+    /** Hashes all live entries outside the cluster's own bucket. */
+    public Cluster.Digest digest() {
+        Applied at;
+        Snapshot snapshot;
+        synchronized (this) {
+            at = applied;
+            snapshot = store.snapshot();
+        }
+        try (snapshot) {
+            return new Cluster.Digest(
+                    at.shard().index(),
+                    at.accepted(),
+                    StoreDigest.of(snapshot, dataBuckets(), at.millis()));
+        }
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+
+    private boolean skip(LogEntry logged) {
+        applied = applied.after(logged);
+        return false;
+    }
+
+    private boolean follows(Placement next) {
+        Placement current = placement(store);
+        return current != null && next.version() == current.version() + 1;
+    }
+
+    /** A round without changes is recorded by the next write, as replaying it is harmless. */
+    private void change(Applied next, List<Effects.Changes> changes) {
+        if (changes.isEmpty()) {
+            applied = next;
+            return;
+        }
+        var buckets = new ArrayList<Bucket>();
+        for (Effects.Changes each : changes) {
+            Bucket bucket = store.findBucket(each.bucket());
+            if (bucket == null) {
+                write(applied, CREATION_SEQUENCES, _ -> {});
+                bucket = store.bucket(each.bucket());
+            }
+            buckets.add(bucket);
+        }
+        write(
+                next,
+                batch -> {
+                    for (int i = 0; i < buckets.size(); i++) {
+                        changes.get(i).addTo(batch, buckets.get(i));
+                    }
+                });
+    }
+
+    /**
+     * Deletes the entries that have expired by the old time. Otherwise they would return on those
+     * replicas whose compactions have not dropped them yet.
+     */
+    private void rewind(Applied next) {
+        expiryMillis.accumulateAndGet(next.millis(), Math::min);
+        for (Bucket bucket : dataBuckets().values()) {
+            try (Cursor cursor = bucket.scan(Range.all())) {
+                var keys = new ArrayList<byte[]>();
+                for (boolean more = true; more; ) {
+                    more = cursor.next();
+                    if (more && StoreDigest.hasExpired(cursor, applied.millis())) {
+                        keys.add(cursor.key());
+                    }
+                    if (keys.size() >= (more ? REWIND_BATCH_KEYS : 1)) {
+                        write(applied, batch -> keys.forEach(key -> batch.delete(bucket, key)));
+                        keys.clear();
+                    }
+                }
+            }
+        }
+        write(next, _ -> {});
+    }
+
+    private NavigableMap<String, Bucket> dataBuckets() {
+        var buckets = new TreeMap<String, Bucket>(Map.of("", store));
+        store.bucketNames().forEach(name -> buckets.put(name, store.bucket(name)));
+        buckets.remove(Replica.STATE_BUCKET);
+        return buckets;
+    }
+
+    private void write(Applied next, Consumer<Batch> changes) {
+        write(next, 0, changes);
+    }
+
+    /** Committed entries cannot be refused, so they may use the disk's reserve. */
+    private void write(Applied next, int spareSequences, Consumer<Batch> changes) {
+        long sequence = sequence(store);
+        store.write(
+                batch -> {
+                    changes.accept(batch.useDeletionReserve());
+                    long sequenceMax = sequence + batch.count() + 1 + spareSequences;
+                    batch.put(state, APPLIED_KEY, new Applied.Stored(next, sequenceMax).encode());
+                },
+                Durability.BUFFERED);
+        written = next;
+        applied = next;
+    }
+
+    private static LogKV open(Path directory, Options.Builder options, AtomicLong expiryMillis) {
+        return LogKV.open(
+                directory,
+                options.expiryClock(() -> Instant.ofEpochMilli(expiryMillis.get()))
+                        .stallTimeout(STALL_TIMEOUT)
+                        .build());
+    }
+
+    private static long sequence(LogKV store) {
+        try (Snapshot snapshot = store.snapshot()) {
+            return snapshot.sequence();
+        }
+    }
+
+    private static byte @Nullable [] read(LogKV store, byte[] key) {
+        Bucket bucket = store.findBucket(Replica.STATE_BUCKET);
+        return bucket == null ? null : bucket.get(key);
+    }
+
+    private static byte[] key(String name) {
+        return name.getBytes(StandardCharsets.US_ASCII);
+    }
+}

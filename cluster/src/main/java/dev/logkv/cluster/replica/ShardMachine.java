@@ -1,0 +1,174 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.raft.LogEntry;
+import dev.logkv.cluster.raft.LogPosition;
+import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.cluster.raft.StateMachine;
+import dev.logkv.server.spi.NotCommittedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a shard's committed entries to its store, and decides from them the outcome of the round
+ * in flight. Thread-safe.
+ *
+ * <p>The server's thread, the group's applying thread and the node's tick may all try to decide a
+ * round. They race on its future, and the first to complete it wins.
+ */
+final class ShardMachine implements StateMachine {
+    /**
+     * Long enough for an election, after which the outcome of a deposed leader's entry is known.
+     */
+    static final long DECISION_SECONDS = 5;
+
+    /** A round that has been proposed. */
+    private static final class Proposal {
+        final long call;
+        final Entry.Basis basis;
+        final long proposedNanos;
+        final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
+        volatile boolean isAppended;
+
+        Proposal(long call, Entry.Basis basis, long proposedNanos) {
+            this.call = call;
+            this.basis = basis;
+            this.proposedNanos = proposedNanos;
+        }
+
+        void fail(String reason, boolean isUndecided) {
+            outcome.completeExceptionally(new NotCommittedException(reason, isUndecided));
+        }
+    }
+
+    private final ShardId shard;
+    private final ReplicaStore store;
+    private final NodeClock clock;
+    private final ReplicaListener listener;
+    private final AtomicLong appliedBytes = new AtomicLong();
+
+    /** The latest round, which may have been decided. */
+    private volatile @Nullable Proposal proposal;
+
+    /** The basis of the next round if only successfully reported rounds have intervened. */
+    private volatile Entry.@Nullable Basis expected;
+
+    ShardMachine(ReplicaStore store, NodeClock clock, ReplicaListener listener) {
+        this.store = store;
+        this.clock = clock;
+        this.listener = listener;
+        shard = store.applied().shard();
+    }
+
+    /**
+     * Notes the basis of a round that begins. Returns whether the server has seen all changes up to
+     * it, as successful commits of its own.
+     */
+    boolean begin(Entry.Basis basis) {
+        if (basis.equals(expected)) {
+            return true;
+        }
+        expected = basis;
+        return false;
+    }
+
+    /** Proposes an encoded round, after the last one was decided. Returns its outcome. */
+    CompletableFuture<@Nullable Void> propose(RaftGroup group, Entry.Basis basis, byte[] entry) {
+        var next = new Proposal(group.nextCall(), basis, clock.nanos());
+        proposal = next;
+        var _ =
+                group.propose(next.call, entry)
+                        .whenComplete(
+                                (_, _) -> {
+                                    // An appended entry may commit, whatever the group replies.
+                                    if (!next.isAppended) {
+                                        next.fail("this node no longer leads " + shard, false);
+                                    }
+                                });
+        return next.outcome;
+    }
+
+    /** Gives up on a round that has been in flight for too long. */
+    void checkTimeout() {
+        Proposal pending = proposal;
+        if (pending != null
+                && clock.nanos() - pending.proposedNanos
+                        > TimeUnit.SECONDS.toNanos(DECISION_SECONDS)) {
+            pending.fail(
+                    "a majority of the replicas of "
+                            + shard
+                            + " has not answered in "
+                            + DECISION_SECONDS
+                            + " seconds",
+                    true);
+        }
+    }
+
+    /** Gives up on the round in flight, because no more entries will be applied here. */
+    void stopped() {
+        Proposal pending = proposal;
+        if (pending != null) {
+            pending.fail("this node's replica of " + shard + " has stopped", true);
+        }
+    }
+
+    /** Returns the size of all entries that were applied since the start. */
+    long appliedBytes() {
+        return appliedBytes.get();
+    }
+
+    @Override
+    public LogPosition applied() {
+        return store.applied().position();
+    }
+
+    @Override
+    public LogPosition synced() {
+        return store.synced().position();
+    }
+
+    @Override
+    public void appending(long call) {
+        Proposal pending = proposal;
+        if (pending != null && pending.call == call) {
+            pending.isAppended = true;
+        }
+    }
+
+    @Override
+    public boolean apply(LogEntry entry) {
+        return store.apply(entry);
+    }
+
+    @Override
+    public void afterApply(LogEntry entry, long call, boolean isAccepted) {
+        appliedBytes.addAndGet(entry.bytes());
+        Proposal pending = proposal;
+        if (pending != null && pending.call == call && isAccepted) {
+            expected = new Entry.Basis(entry.term(), entry.index());
+            if (!pending.outcome.complete(null)) {
+                expected = null; // the server was told that the round is undecided
+            }
+        } else if (pending != null
+                && (pending.call == call || entry.term() > pending.basis.term())) {
+            // Had it been accepted, that would have happened before an entry of a later term.
+            pending.fail("the leader of " + shard + " has changed", false);
+        }
+        if (entry.isConfiguration()) {
+            listener.changed();
+        }
+    }
+
+    @Override
+    public void roleChanged() {
+        listener.changed();
+    }
+
+    @Override
+    public void failed(String problem, Throwable cause) {
+        listener.fail(shard + ": " + problem, cause);
+    }
+}

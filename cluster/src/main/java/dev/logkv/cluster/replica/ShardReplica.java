@@ -1,0 +1,197 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.LogKV;
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.raft.RaftDirectory;
+import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.cluster.raft.Voter;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Headroom;
+import dev.logkv.server.spi.Replica;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running replica: a store and its Raft group. It commits the server's rounds while it leads; the
+ * package's documentation says why that is linearizable. Rounds are begun and committed on one
+ * thread of the server, and the methods that are not {@link Replica}'s may be called on any.
+ */
+public final class ShardReplica implements Replica {
+    private static final long EFFECTS_BYTES_MAX = 4 << 20;
+
+    /** Disk space for the Raft log, and for the writes that follow a follower's last report. */
+    public static final long RESERVE_BYTES = 32 << 20;
+
+    private final ShardId shard;
+    private final ReplicaStore store;
+    private final ShardMachine machine;
+    private final RaftGroup group;
+    private final ClusterView view;
+    private final Headroom headroom;
+    private volatile boolean isSuspended;
+
+    // The server's thread only.
+    private Entry.@Nullable Basis basis;
+    private long millis;
+    private long epoch;
+
+    /** Starts the group on a store that its log continues. */
+    ShardReplica(
+            ReplicaStore store,
+            RaftDirectory directory,
+            RaftHost raft,
+            ClusterView view,
+            NodeClock clock,
+            ReplicaListener listener)
+            throws IOException {
+        this.store = store;
+        this.view = view;
+        shard = directory.shard();
+        machine = new ShardMachine(store, clock, listener);
+        headroom = new Headroom(this::headroomBytes);
+        group = raft.start(directory, machine);
+    }
+
+    @Override
+    public int shard() {
+        return shard.index();
+    }
+
+    @Override
+    public LogKV store() {
+        return store.store();
+    }
+
+    @Override
+    public long bytesMax() {
+        return EFFECTS_BYTES_MAX;
+    }
+
+    @Override
+    public boolean hasRoomFor(long bytes) {
+        return headroom.hasRoomFor(bytes);
+    }
+
+    @Override
+    public long appliedMillis() {
+        return store.applied().millis();
+    }
+
+    @Override
+    public @Nullable Lead beginRound(long nodeMillis) {
+        Applied applied = store.applied();
+        basis = serves(nodeMillis) ? new Entry.Basis(group.term(), applied.accepted()) : null;
+        if (basis == null) {
+            return null;
+        }
+        if (!machine.begin(basis)) {
+            epoch++;
+        }
+        millis = Math.max(nodeMillis, applied.millis());
+        return new Lead(epoch, millis);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> commit(Effects effects) {
+        Entry.Basis begun = Objects.requireNonNull(basis, "no round has begun");
+        basis = null;
+        byte[] entry = new Entry.Round(begun, millis, effects.buckets()).encode();
+        if (entry.length > RaftGroup.ENTRY_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "the bucket names make the writes too large for a log entry");
+        }
+        headroom.count(effects);
+        return machine.propose(group, begun, entry);
+    }
+
+    /** Gives up on a round that has been in flight for too long. */
+    public void checkTimeout() {
+        machine.checkTimeout();
+    }
+
+    /** Commits an entry that is not a round, or fails with a {@link RetryException}. */
+    public void commitAndWait(Entry entry) {
+        try {
+            if (group.propose(group.nextCall(), entry.encode())
+                    .orTimeout(ShardMachine.DECISION_SECONDS, TimeUnit.SECONDS)
+                    .join()) {
+                return;
+            }
+        } catch (CompletionException _) {
+            // reported below
+        }
+        throw new RetryException(shard + " has no leader that reaches a majority");
+    }
+
+    /** Returns whether this replica leads, and has applied the entries of earlier terms. */
+    public boolean leads() {
+        return group.leads();
+    }
+
+    /** Returns whether it leads and may run rounds, at a reading of the node's clock. */
+    boolean serves(long nodeMillis) {
+        return !isSuspended && leads() && view.clocks().agrees(nodeMillis, group.hasOneVoter());
+    }
+
+    /** Sets whether no round may begin, because the leadership is about to move. */
+    void setSuspended(boolean suspended) {
+        isSuspended = suspended;
+    }
+
+    public boolean isSuspended() {
+        return isSuspended;
+    }
+
+    /** Returns the latest configuration. It is stable only once this replica has applied it. */
+    public Report.Configuration configuration() {
+        RaftGroup.Configuration latest = group.configuration();
+        return new Report.Configuration(
+                latest.index(),
+                !latest.isJoint() && latest.index() <= store.applied().index(),
+                latest.voters().stream().map(Voter::id).sorted().toList());
+    }
+
+    /** Returns the size of all entries that were applied since the start. */
+    long appliedBytes() {
+        return machine.appliedBytes();
+    }
+
+    public ReplicaStore replicaStore() {
+        return store;
+    }
+
+    public RaftGroup group() {
+        return group;
+    }
+
+    /** Stops the group. The store stays open. */
+    void stop() throws IOException {
+        isSuspended = true;
+        try {
+            group.stop();
+        } finally {
+            machine.stopped();
+        }
+    }
+
+    /** A replica whose disk fills up must stop, so the fullest one decides. */
+    private long headroomBytes() {
+        long bytes = store().headroomBytes();
+        for (String id : view.placement().replicas().get(shard.index())) {
+            Report report = view.reports().recent(id);
+            if (report != null && !id.equals(view.id())) {
+                bytes = Math.min(bytes, report.headroomBytes());
+            }
+        }
+        return bytes - RESERVE_BYTES;
+    }
+}

@@ -1,0 +1,22 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.Options;
+import dev.logkv.cluster.raft.Peers;
+import dev.logkv.cluster.raft.RaftHost;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/**
+ * What the replicas of a node share.
+ *
+ * @param storeOptions returns options for the store in a directory, within the memory budget
+ * @param memoryBytes the memory budget of all replicas together
+ * @param fetches has one permit, so that the node copies one snapshot at a time
+ */
+public record ShardResources(
+        RaftHost raft,
+        Peers peers,
+        Function<Path, Options.Builder> storeOptions,
+        long memoryBytes,
+        Semaphore fetches) {}

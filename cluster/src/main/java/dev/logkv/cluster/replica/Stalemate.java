@@ -1,0 +1,75 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Report;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends the two states in which Ratis elects no leader although a majority runs. Both follow a
+ * change of the voters, and would last until the lost leader returned. Not thread-safe.
+ *
+ * <p>In the first, a replica is a voter but waits for a heartbeat before it votes; it is given one.
+ * In the second, it refuses the only eligible candidate, of whose admission it has not heard. Only
+ * a leader could send it that entry, so it takes a snapshot from another replica instead, which
+ * carries the configuration.
+ */
+final class Stalemate {
+    /** Longer than an ordinary election. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final ShardReplica replica;
+    private final ClusterView view;
+    private final NodeClock clock;
+    private long ledNanos;
+
+    Stalemate(ShardReplica replica, ClusterView view, NodeClock clock) {
+        this.replica = replica;
+        this.view = view;
+        this.clock = clock;
+        ledNanos = clock.nanos();
+    }
+
+    /**
+     * Lets the replica vote if the others count on it. Returns true if it needs a snapshot for
+     * that, because it refuses a candidate of whose admission it has not heard.
+     */
+    boolean step() {
+        if (view.reports().leader(replica.shard()) != null) {
+            ledNanos = clock.nanos();
+        }
+        if (clock.nanos() - ledNanos < PATIENCE_NANOS) {
+            return false;
+        }
+        Report.Configuration own = replica.configuration();
+        for (Placement.Member member : view.placement().members()) {
+            String id = member.id();
+            Report.Copy copy = view.reports().copy(id, replica.shard());
+            if (id.equals(view.id())
+                    || copy == null
+                    || copy.configuration().index() < own.index()
+                    || !copy.configuration().voters().containsAll(List.of(id, view.id()))) {
+                continue;
+            }
+            if (own.voters().contains(id)) {
+                startVoting(id);
+            } else if (copy.applied() > replica.replicaStore().applied().index()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void startVoting(String voter) {
+        try {
+            replica.group().startVoting(voter);
+        } catch (IOException e) {
+            throw new RetryException("cannot start to vote: " + Problems.rootMessage(e));
+        }
+    }
+}

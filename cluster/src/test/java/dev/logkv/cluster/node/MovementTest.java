@@ -1,0 +1,59 @@
+package dev.logkv.cluster.node;
+
+import static dev.logkv.cluster.node.TestNode.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the movement of replicas and leaders between nodes. */
+@Tag("slow")
+class MovementTest {
+    private static final int SHARDS = 2;
+
+    @TempDir Path root;
+
+    @Test
+    void join_leadersStoreIsCorruptUnnoticed_copiesAFollowers() throws IOException {
+        try (var cluster = new TestCluster(root, 1).grow(1)) {
+            String value = "will be corrupt".repeat(10_000);
+            cluster.put(0, "key", value).corrupt(0, "will be");
+
+            cluster.grow(1);
+
+            assertThat(cluster.nodes.getLast().get(0, "key")).isEqualTo(bytes(value));
+        }
+    }
+
+    @Test
+    void rebalanceAndRemove_fourNodes_moveTheReplicasWithTheirData() {
+        try (var cluster = new TestCluster(root, SHARDS)) {
+            IntStream.range(0, SHARDS).forEach(shard -> cluster.put(shard, "key", "of " + shard));
+            cluster.grow(3);
+            TestNode founder = cluster.nodes.getFirst();
+            TestNode newest = cluster.nodes.getLast();
+            assertThat(cluster.leader(0)).isNotSameAs(cluster.leader(1));
+            assertThat(newest.directory.resolve("shards")).doesNotExist();
+
+            while (newest.cluster().rebalance().join().isPresent()) {
+                cluster.awaitSettled();
+            }
+            assertThat(newest.shardPath(0, "store").toFile().exists())
+                    .isNotEqualTo(newest.shardPath(1, "store").toFile().exists());
+
+            newest.cluster().remove(founder.id()).join();
+            assertThat(founder.ended.join()).isEqualTo("removed");
+            founder.close();
+            cluster.awaitSettled();
+            for (int shard = 0; shard < SHARDS; shard++) {
+                cluster.assertConverges(shard);
+                assertThat(newest.get(shard, "key")).isEqualTo(bytes("of " + shard));
+            }
+            assertThat(newest.cluster().topology().members()).hasSize(3);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.logkv.cluster.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.server.spi.NodeAddress;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the assignment of replicas and leaders to members. */
+class PlannerTest {
+    private final Set<String> down = new HashSet<>();
+    private Placement placement;
+
+    @Test
+    void join_upToThreeNodes_assignsEveryShardAndSpreadsTheLeaders() {
+        grow(6, 3);
+
+        assertThat(placement.replicas()).allMatch(assigned -> Set.copyOf(assigned).size() == 3);
+        assertThat(leaderCounts()).containsExactly(2L, 2L, 2L);
+    }
+
+    @Test
+    void join_fourthNode_movesNothing() {
+        grow(6, 3);
+        List<List<String>> before = placement.replicas();
+
+        apply(planner -> planner.join("n3", address(3)));
+
+        assertThat(placement.replicas()).isEqualTo(before);
+    }
+
+    @Test
+    void join_atAMembersAddress_replacesItOnlyIfItIsDown() {
+        grow(2, 3);
+        assertThatThrownBy(() -> apply(planner -> planner.join("new", address(1))))
+                .isInstanceOf(RetryException.class);
+
+        down.add("n1");
+        apply(planner -> planner.join("new", address(1)));
+
+        assertThat(placement.member("n1")).isNull();
+        assertThat(placement.replicas())
+                .allMatch(assigned -> Set.copyOf(assigned).equals(Set.of("n0", "n2", "new")));
+    }
+
+    @Test
+    void join_repeated_keepsTheVersion() {
+        grow(1, 2);
+        long version = placement.version();
+
+        apply(planner -> planner.join("n1", address(1)));
+
+        assertThat(placement.version()).isEqualTo(version);
+    }
+
+    @Test
+    void rebalance_anySize_endsWithCountsThatDifferByAtMostOne() {
+        for (int shards : List.of(1, 2, 6, 7, 32)) {
+            for (int nodes : List.of(1, 2, 4, 5, 11, 40)) {
+                grow(shards, nodes);
+                int replicaMoves = 0;
+                for (long version = 0; version != placement.version(); ) {
+                    Placement before = placement;
+                    version = before.version();
+                    apply(Planner::rebalance);
+                    replicaMoves += counts(before, List::contains).equals(replicaCounts()) ? 0 : 1;
+                }
+
+                assertThat(Collections.max(replicaCounts()) - Collections.min(replicaCounts()))
+                        .isLessThanOrEqualTo(1);
+                assertThat(Collections.max(leaderCounts())).isEqualTo(Math.ceilDiv(shards, nodes));
+                assertThat(placement.replicas())
+                        .allMatch(assigned -> Set.copyOf(assigned).size() == Math.min(nodes, 3));
+                // Only the replicas that the later nodes hold in the end were copied.
+                assertThat(replicaMoves)
+                        .isEqualTo(
+                                replicaCounts().stream().skip(3).mapToLong(count -> count).sum());
+            }
+        }
+    }
+
+    @Test
+    void rebalance_memberIsDown_isRefused() {
+        grow(6, 4);
+        down.add("n3");
+
+        assertThatThrownBy(() -> apply(Planner::rebalance)).hasMessageContaining("is unreachable");
+    }
+
+    @Test
+    void remove_member_reassignsItsReplicasToRunningNodes() {
+        grow(4, 5);
+        down.add("n3");
+
+        apply(planner -> planner.remove("n0"));
+
+        assertThat(placement.member("n0").isLeaving()).isTrue();
+        assertThat(placement.replicas())
+                .allMatch(assigned -> Set.copyOf(assigned).equals(Set.of("n1", "n2", "n4")));
+    }
+
+    @Test
+    void remove_leavingNoMajority_isRefused() {
+        grow(1, 3);
+        down.add("n2");
+        assertThatThrownBy(() -> apply(planner -> planner.remove("n1")))
+                .hasMessageContaining("no majority");
+
+        grow(1, 1);
+        assertThatThrownBy(() -> apply(planner -> planner.remove("n0")))
+                .hasMessageContaining("no majority");
+    }
+
+    private void grow(int shards, int nodes) {
+        placement =
+                Placement.ofFounder(
+                        new Identity(new UUID(1, 2), "n0", address(0)), shards, Map.of());
+        IntStream.range(1, nodes).forEach(i -> apply(planner -> planner.join("n" + i, address(i))));
+    }
+
+    private void apply(Consumer<Planner> change) {
+        var planner = new Planner(placement, id -> !down.contains(id));
+        change.accept(planner);
+        placement = Placement.decode(planner.result().encode());
+    }
+
+    private List<Long> replicaCounts() {
+        return counts(placement, List::contains);
+    }
+
+    private List<Long> leaderCounts() {
+        return counts(placement, (assigned, id) -> assigned.getFirst().equals(id));
+    }
+
+    private static List<Long> counts(
+            Placement placement, java.util.function.BiPredicate<List<String>, String> counts) {
+        return placement.members().stream()
+                .map(
+                        member ->
+                                placement.replicas().stream()
+                                        .filter(assigned -> counts.test(assigned, member.id()))
+                                        .count())
+                .toList();
+    }
+
+    private static NodeAddress address(int node) {
+        return new NodeAddress("host" + node, 6379, 16_379);
+    }
+}
