@@ -19,6 +19,17 @@ record ClusterOptions(
         @Nullable String host,
         NodeSettings.@Nullable Credentials credentials) {
 
+    ClusterOptions {
+        if (shards != null && member != null) {
+            throw new IllegalArgumentException(
+                    "a node either founds a cluster or joins one, not both");
+        }
+        if (lostCluster != null && (shards != null || member != null)) {
+            throw new IllegalArgumentException(
+                    "a node that recovers a cluster neither founds nor joins one");
+        }
+    }
+
     boolean foundsOrJoins() {
         return shards != null || member != null || lostCluster != null;
     }

@@ -52,7 +52,8 @@ final class NodeStartup {
         recorded = provider.recordedAddress(directory).orElse(null);
         address = recorded == null ? newAddress(options) : checkedAddress(recorded, options);
         InetAddress bind =
-                options.givenBind() != null ? options.givenBind() : resolve(address.host());
+                Objects.requireNonNullElseGet(
+                        options.ports().bind(), () -> resolve(address.host()));
         this.options = options.listeningOn(bind, address.port());
         if (!bind.isLoopbackAddress() && given.credentials() == null) {
             throw new IllegalArgumentException(
@@ -147,14 +148,14 @@ final class NodeStartup {
         if (given.lostCluster() != null) { // no other node knows the address yet
             return new NodeAddress(
                     Objects.requireNonNullElse(given.host(), fixed.host()),
-                    Objects.requireNonNullElse(options.givenPort(), fixed.port()),
+                    Objects.requireNonNullElse(options.ports().port(), fixed.port()),
                     Objects.requireNonNullElse(given.raftPort(), fixed.raftPort()));
         }
-        checkSame("port", options.givenPort(), fixed.port());
+        checkSame("port", options.ports().port(), fixed.port());
         checkSame("Raft port", given.raftPort(), fixed.raftPort());
         checkSame("advertised host", given.host(), fixed.host());
         // Other bind addresses may differ from the host, behind NAT.
-        InetAddress bind = options.givenBind();
+        InetAddress bind = options.ports().bind();
         if (given.host() == null && bind != null && bind.isLoopbackAddress()) {
             checkSame(
                     "address",

@@ -34,105 +34,36 @@ import org.jspecify.annotations.Nullable;
 public final class ServerOptions {
     static final int PORT_MAX = 65_535;
 
-    private static final int PORT_DEFAULT = 6379;
     private static final int SHARDS_MAX = 256;
     private static final long MEMORY_BYTES_MIN = 4 << 20;
 
-    /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
-
-    private final @Nullable InetAddress bind;
-    private final @Nullable Integer port;
-    private final @Nullable Integer httpPort;
-    private final Set<String> httpHosts;
-    private final @Nullable Tls tls;
-    private final boolean sync;
-    private final @Nullable Compression compression;
-    private final boolean verifyReads;
-    private final long scrubBytesPerSecond;
-    private final @Nullable String password;
-    private final @Nullable Path aclFile;
-    private final @Nullable Login joinLogin;
-    private final int clientsMax;
-    private final long memoryBytes;
-    private final long roundNanosMax;
-    private final InstantSource clock;
+    private final PortOptions ports;
+    private final StoreOptions stores;
+    private final UserOptions users;
     private final ClusterOptions cluster;
     private final @Nullable ScriptOptions scripts;
+    private final Limits limits;
     private final NotificationClasses notifications;
+    private final InstantSource clock;
 
-    private ServerOptions(Builder builder) {
-        bind = builder.bind;
-        notifications = builder.notifications;
-        port = builder.port;
-        httpPort = builder.httpPort;
-        httpHosts = Set.copyOf(builder.httpHosts);
-        tls = builder.tls;
-        sync = builder.sync;
-        compression = builder.compression;
-        verifyReads = builder.verifyReads;
-        scrubBytesPerSecond = builder.scrubBytesPerSecond;
-        password = builder.password;
-        aclFile = builder.aclFile;
-        joinLogin = builder.joinLogin;
-        clientsMax = builder.clientsMax;
-        memoryBytes = builder.memoryBytes;
-        roundNanosMax = builder.roundNanosMax;
-        clock = builder.clock;
-        cluster =
-                new ClusterOptions(
-                        builder.shards,
-                        builder.member,
-                        builder.lostCluster,
-                        builder.raftPort,
-                        builder.advertisedHost,
-                        builder.clusterTls);
-        scripts =
-                builder.scripts
-                        ? new ScriptOptions(
-                                builder.scriptTimeMax, builder.scriptBytesMax, builder.interpreter)
-                        : null;
-        check();
-    }
-
-    private ServerOptions(ServerOptions other, InetAddress bind, int port) {
-        this.bind = bind;
-        this.port = port;
-        httpPort = other.httpPort;
-        httpHosts = other.httpHosts;
-        tls = other.tls;
-        sync = other.sync;
-        compression = other.compression;
-        verifyReads = other.verifyReads;
-        scrubBytesPerSecond = other.scrubBytesPerSecond;
-        password = other.password;
-        aclFile = other.aclFile;
-        joinLogin = other.joinLogin;
-        clientsMax = other.clientsMax;
-        memoryBytes = other.memoryBytes;
-        roundNanosMax = other.roundNanosMax;
-        clock = other.clock;
-        cluster = other.cluster;
-        scripts = other.scripts;
-        notifications = other.notifications;
-        check();
-    }
-
-    private void check() {
-        var _ = users().read();
-        if (httpPort != null && httpPort != 0 && httpPort == address().getPort()) {
-            throw new IllegalArgumentException(
-                    "the HTTP port and the Redis port are both " + httpPort + "; they must differ");
-        }
-        if (cluster.shards() != null && cluster.member() != null) {
-            throw new IllegalArgumentException(
-                    "a node either founds a cluster or joins one, not both");
-        }
-        if (cluster.lostCluster() != null
-                && (cluster.shards() != null || cluster.member() != null)) {
-            throw new IllegalArgumentException(
-                    "a node that recovers a cluster neither founds nor joins one");
-        }
+    private ServerOptions(
+            PortOptions ports,
+            StoreOptions stores,
+            UserOptions users,
+            ClusterOptions cluster,
+            @Nullable ScriptOptions scripts,
+            Limits limits,
+            NotificationClasses notifications,
+            InstantSource clock) {
+        var _ = users.source(ports).read(); // fails if they are not safe to serve on these ports
+        this.ports = ports;
+        this.stores = stores;
+        this.users = users;
+        this.cluster = cluster;
+        this.scripts = scripts;
+        this.limits = limits;
+        this.notifications = notifications;
+        this.clock = clock;
     }
 
     /** Returns the defaults: port 6379 on the loopback address, without a password. */
@@ -152,36 +83,31 @@ public final class ServerOptions {
      * {@linkplain Builder#verifyReads verification} and the scrub.
      */
     public Options.Builder storeOptions() {
-        return Options.builder()
-                .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
-                .compression(Objects.requireNonNullElse(compression, Compression.NONE))
-                .verifyReads(verifyReads)
-                .scrubBytesPerSecond(scrubBytesPerSecond)
-                .stallTimeout(STALL_TIMEOUT);
+        return stores.forEngine();
     }
 
-    /** Returns {@link #storeOptions()} with the store's own compression, unless one was set. */
     Options.Builder storeOptions(Path store) {
-        return storeOptions()
-                .compression(compression != null ? compression : LogKV.compressionOf(store));
-    }
-
-    InetSocketAddress address() {
-        return new InetSocketAddress(
-                Objects.requireNonNullElse(bind, InetAddress.getLoopbackAddress()),
-                Objects.requireNonNullElse(port, PORT_DEFAULT));
-    }
-
-    @Nullable InetAddress givenBind() {
-        return bind;
-    }
-
-    @Nullable Integer givenPort() {
-        return port;
+        return stores.forEngine(store);
     }
 
     ServerOptions listeningOn(InetAddress bind, int port) {
-        return new ServerOptions(this, bind, port);
+        return new ServerOptions(
+                ports.at(bind, port),
+                stores,
+                users,
+                cluster,
+                scripts,
+                limits,
+                notifications,
+                clock);
+    }
+
+    PortOptions ports() {
+        return ports;
+    }
+
+    InetSocketAddress address() {
+        return ports.address();
     }
 
     ClusterOptions cluster() {
@@ -198,38 +124,31 @@ public final class ServerOptions {
     }
 
     @Nullable InetSocketAddress httpAddress() {
-        return httpPort == null ? null : new InetSocketAddress(address().getAddress(), httpPort);
+        return ports.httpAddress();
     }
 
     Access httpAccess(Executor executor) {
-        return new Access(httpHosts, executor);
+        return new Access(ports.httpHosts(), executor);
     }
 
     @Nullable Tls tls() {
-        return tls;
+        return ports.tls();
     }
 
     Durability durability() {
-        return sync ? Durability.SYNC : Durability.BUFFERED;
+        return stores.durability();
     }
 
     UserSource users() {
-        boolean isExposed =
-                !address().getAddress().isLoopbackAddress() && (tls == null || !tls.isMutual());
-        return new UserSource(
-                aclFile,
-                Commands.NAMES,
-                password,
-                isExposed ? address().getAddress().getHostAddress() : null);
+        return users.source(ports);
     }
 
-    /** Returns the login of a node that joins, and so is a client of a member. */
     @Nullable Login joinLogin() {
-        return joinLogin != null ? joinLogin : Login.of(null, password);
+        return users.joinLogin();
     }
 
     Limits limits() {
-        return Limits.of(clientsMax, memoryBytes, roundNanosMax);
+        return limits;
     }
 
     InstantSource clock() {
@@ -569,7 +488,21 @@ public final class ServerOptions {
          *     or a node is to both found and join a cluster
          */
         public ServerOptions build() {
-            return new ServerOptions(this);
+            return new ServerOptions(
+                    new PortOptions(bind, port, httpPort, httpHosts, tls),
+                    new StoreOptions(
+                            sync ? Durability.SYNC : Durability.BUFFERED,
+                            memoryBytes,
+                            compression,
+                            verifyReads,
+                            scrubBytesPerSecond),
+                    new UserOptions(password, aclFile, joinLogin),
+                    new ClusterOptions(
+                            shards, member, lostCluster, raftPort, advertisedHost, clusterTls),
+                    scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
+                    Limits.of(clientsMax, memoryBytes, roundNanosMax),
+                    notifications,
+                    clock);
         }
 
         private static long checked(String name, long value, long min, long max) {

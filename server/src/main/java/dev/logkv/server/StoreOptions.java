@@ -1,0 +1,42 @@
+package dev.logkv.server;
+
+import dev.logkv.Compression;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a server opens its stores and writes to them.
+ *
+ * @param memoryBytes the server's memory, of which memtables take at most half
+ * @param compression null if each store keeps its own
+ */
+record StoreOptions(
+        Durability durability,
+        long memoryBytes,
+        @Nullable Compression compression,
+        boolean verifyReads,
+        long scrubBytesPerSecond) {
+
+    /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+
+    Options.Builder forEngine() {
+        return Options.builder()
+                .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
+                .compression(Objects.requireNonNullElse(compression, Compression.NONE))
+                .verifyReads(verifyReads)
+                .scrubBytesPerSecond(scrubBytesPerSecond)
+                .stallTimeout(STALL_TIMEOUT);
+    }
+
+    /** Returns {@link #forEngine()} with a store's own compression, unless one was set. */
+    Options.Builder forEngine(Path store) {
+        return forEngine()
+                .compression(compression != null ? compression : LogKV.compressionOf(store));
+    }
+}
