@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.ReplyReader;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -81,8 +82,7 @@ final class RedisLibrary {
         boolean failed = request == null;
         if (request != null) {
             ByteBuffer reply = Objects.requireNonNull(invocation).call(request, usesResp3);
-            failed = reply.get(reply.position()) == '-';
-            new ReplyDecoder(lua, reply).push();
+            failed = new ReplyToLua(lua, reply).push() == ReplyReader.Type.ERROR;
         }
         if (failed && raises) {
             throw LuaError.ofTop();

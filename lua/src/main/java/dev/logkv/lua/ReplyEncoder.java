@@ -94,7 +94,7 @@ final class ReplyEncoder {
     private boolean verbatim() {
         int size = lua.size();
         if (has("verbatim_string", Type.TABLE) && has("format", Type.STRING)) {
-            String format = (lua.toText(-1) + "   ").substring(0, ReplyDecoder.FORMAT_BYTES);
+            String format = (lua.toText(-1) + "   ").substring(0, ReplyToLua.FORMAT_BYTES);
             lua.pop(1);
             if (has("string", Type.STRING)) {
                 bulk(isResp3 ? '=' : '$', isResp3 ? format + ":" : "", lua.toSegment(-1));

@@ -2,9 +2,9 @@ package dev.logkv.server;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.ReplyReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -41,7 +41,8 @@ public final class Session implements AutoCloseable {
         }
         var request = new ReplyBuffer(LogKV.BATCH_BYTES_MAX);
         request.bulks(List.of(command));
-        Reply reply = decode(ByteBuffer.wrap(transport.exchange(request.toByteArray())));
+        Reply reply =
+                decode(new ReplyReader(ByteBuffer.wrap(transport.exchange(request.toByteArray()))));
         if (reply instanceof Reply.Failure(String message)) {
             throw new ReplyException(message);
         }
@@ -59,34 +60,23 @@ public final class Session implements AutoCloseable {
                 .toArray(byte[][]::new);
     }
 
-    private static Reply decode(ByteBuffer input) {
-        byte type = input.get();
-        int from = input.position();
-        while (input.get() != '\n') {
-            // find the end of the line
-        }
-        byte[] bytes = new byte[input.position() - 2 - from];
-        input.get(from, bytes);
-        String line = new String(bytes, StandardCharsets.UTF_8);
-        if (type == '+' || type == '-') {
-            return type == '+' ? new Reply.Status(line) : new Reply.Failure(line);
-        }
-        long number = Long.parseLong(line);
-        if (type == ':') {
-            return new Reply.Int(number);
-        }
-        if (number < 0) {
-            return new Reply.Nil();
-        }
-        if (type == '$') {
-            byte[] content = new byte[(int) number];
-            input.get(content).getShort();
-            return new Reply.Bulk(content);
-        }
-        var elements = new ArrayList<Reply>();
-        while (elements.size() < number) {
-            elements.add(decode(input));
-        }
-        return new Reply.Array(List.copyOf(elements));
+    private static Reply decode(ReplyReader input) {
+        ReplyReader.Type type = input.next();
+        return switch (type) {
+            case STATUS -> new Reply.Status(input.text(StandardCharsets.UTF_8));
+            case ERROR -> new Reply.Failure(input.text(StandardCharsets.UTF_8));
+            case INTEGER -> new Reply.Int(input.number());
+            case BULK -> new Reply.Bulk(input.bytes());
+            case NIL -> new Reply.Nil();
+            case ARRAY -> {
+                var elements = new Reply[(int) input.number()];
+                for (int i = 0; i < elements.length; i++) {
+                    elements[i] = decode(input);
+                }
+                yield new Reply.Array(List.of(elements));
+            }
+            case NULL, BOOLEAN, DOUBLE, BIG_NUMBER, VERBATIM, MAP, SET ->
+                    throw new IllegalStateException("a reply in RESP2 has the type " + type);
+        };
     }
 }

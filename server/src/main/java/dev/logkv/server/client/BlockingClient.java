@@ -3,11 +3,9 @@ package dev.logkv.server.client;
 import dev.logkv.LogKV;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import dev.logkv.server.spi.ReplyReader;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -17,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockingClient implements AutoCloseable {
     private static final int CONNECT_MILLIS = 3_000;
-    private static final int LINE_BYTES_MAX = 64 << 10;
 
     private final Endpoint server;
     private final boolean isPlain;
     private final Socket transport = new Socket();
-    private final InputStream in;
+    private final ReplyReader in;
     private final OutputStream out;
     private boolean hasReplied;
 
@@ -52,7 +50,7 @@ public final class BlockingClient implements AutoCloseable {
             transport.setSoTimeout(Math.toIntExact(timeout.toMillis()));
             transport.setTcpNoDelay(true);
             Socket socket = tls == null ? transport : tls.secure(transport, server);
-            in = new BufferedInputStream(socket.getInputStream());
+            in = new ReplyReader(socket.getInputStream());
             out = socket.getOutputStream();
         } catch (IOException e) {
             throw failure(e);
@@ -78,32 +76,25 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Runs a command like {@link #call(String...)}, whose arguments are any bytes. */
     public @Nullable String call(List<byte[]> command) {
-        try {
-            send(command);
-            return readText(readLine());
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        send(command);
+        return text(next());
     }
 
     /** Runs a command like {@link #call(String...)}, whose reply is an array of such values. */
     public List<@Nullable String> callForArray(String... command) {
-        try {
-            send(encode(command));
-            String header = readLine();
-            if (!header.startsWith("*")) {
-                readText(header);
-                throw unexpected(header);
-            }
-            int count = length(header);
-            List<@Nullable String> elements = new ArrayList<>();
-            while (elements.size() < count) {
-                elements.add(readText(readLine()));
-            }
-            return elements;
-        } catch (IOException e) {
-            throw failure(e);
+        send(encode(command));
+        ReplyReader.Type type = next();
+        if (type == ReplyReader.Type.ERROR) {
+            throw errorReply();
         }
+        if (type != ReplyReader.Type.ARRAY && type != ReplyReader.Type.NIL) {
+            throw unexpected();
+        }
+        List<@Nullable String> elements = new ArrayList<>();
+        for (long left = in.number(); left > 0; left--) {
+            elements.add(text(next()));
+        }
+        return elements;
     }
 
     @Override
@@ -119,59 +110,50 @@ public final class BlockingClient implements AutoCloseable {
         return Stream.of(command).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
     }
 
-    private void send(List<byte[]> command) throws IOException {
+    private void send(List<byte[]> command) {
         var request = new ReplyBuffer(LogKV.BATCH_BYTES_MAX);
         request.bulks(command);
-        out.write(request.toByteArray());
+        try {
+            out.write(request.toByteArray());
+        } catch (IOException e) {
+            throw failure(e);
+        }
     }
 
-    private @Nullable String readText(String header) throws IOException {
-        return switch (header.isEmpty() ? ' ' : header.charAt(0)) {
-            case '+', ':' -> header.substring(1);
-            case '-' -> throw new ErrorReply(server, header.substring(1));
-            case '$' -> readBulk(length(header));
-            default -> throw unexpected(header);
+    private ReplyReader.Type next() {
+        try {
+            ReplyReader.Type type = in.next();
+            hasReplied = true;
+            return type;
+        } catch (IllegalArgumentException _) {
+            throw unexpected();
+        } catch (UncheckedIOException e) {
+            IOException cause = Objects.requireNonNull(e.getCause());
+            throw failure(
+                    cause instanceof EOFException && isPlain && !hasReplied
+                            ? new EOFException(cause.getMessage() + "; does it require TLS?")
+                            : cause);
+        }
+    }
+
+    private @Nullable String text(ReplyReader.Type type) {
+        return switch (type) {
+            case STATUS, INTEGER, BULK -> in.text(StandardCharsets.UTF_8);
+            case NIL -> null;
+            case ERROR -> throw errorReply();
+            case ARRAY, NULL, BOOLEAN, DOUBLE, BIG_NUMBER, VERBATIM, MAP, SET -> throw unexpected();
         };
     }
 
-    private @Nullable String readBulk(int length) throws IOException {
-        if (length < 0) {
-            return null;
-        }
-        byte[] content = in.readNBytes(length);
-        readLine(); // fails if the content was cut short
-        return new String(content, StandardCharsets.UTF_8);
+    private ErrorReply errorReply() {
+        return new ErrorReply(server, in.text(StandardCharsets.UTF_8).stripTrailing());
     }
 
-    private int length(String header) {
-        if (!header.matches(".(-1|\\d{1,9})")) {
-            throw unexpected(header);
-        }
-        return Integer.parseInt(header.substring(1));
-    }
-
-    private String readLine() throws IOException {
-        var line = new ByteArrayOutputStream();
-        for (int next = in.read(); next != '\n'; next = in.read()) {
-            if (next < 0) {
-                throw new EOFException(
-                        "it closed the connection"
-                                + (isPlain && !hasReplied ? "; does it require TLS?" : ""));
-            }
-            if (line.size() == LINE_BYTES_MAX) {
-                throw unexpected(line.toString(StandardCharsets.UTF_8));
-            }
-            line.write(next);
-        }
-        hasReplied = true;
-        return line.toString(StandardCharsets.UTF_8).stripTrailing();
-    }
-
-    private IllegalStateException unexpected(String reply) {
+    private IllegalStateException unexpected() {
         close();
         return new IllegalStateException(
                 "%s is not the client port of a LogKV server: it replied '%s'"
-                        .formatted(server, Text.excerpt(reply.getBytes(StandardCharsets.UTF_8))));
+                        .formatted(server, Text.excerpt(in.bytes())));
     }
 
     private RuntimeException failure(IOException cause) {
