@@ -86,6 +86,31 @@
     </build>
 
     <profiles>
+        <!-- Only orders the build. A thread that finishes a module takes one that was ready before,
+             so these tests would otherwise delay the long chain from the server to the command line. -->
+        <profile>
+            <id>after-engine-tests</id>
+            <activation>
+                <property>
+                    <name>!skipTests</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>dev.logkv</groupId>
+                    <artifactId>logkv-engine-tests</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
+        </profile>
         <profile>
             <id>crash</id>
             <properties>

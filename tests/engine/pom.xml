@@ -66,6 +66,30 @@
     </dependencies>
 
     <profiles>
+        <!-- Only orders the build, like the profile after-engine-tests of the benchmarks. -->
+        <profile>
+            <id>after-jcache</id>
+            <activation>
+                <property>
+                    <name>!test</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>dev.logkv</groupId>
+                    <artifactId>logkv-jcache</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
+        </profile>
         <!-- The crash, fault and corruption suites with their large counts. A suite fails if it does not
              reach its count. What each property means: docs/testing.md. -->
         <profile>
