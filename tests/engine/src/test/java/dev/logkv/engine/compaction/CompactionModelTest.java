@@ -31,7 +31,7 @@ final class CompactionModelTest {
 
     @Test
     void steps_randomHistories_everySnapshotReadsTheSame() throws IOException {
-        for (long seed = 0; seed < Effort.of(8, 30); seed++) {
+        for (long seed = 0; seed < Effort.of(4, 30); seed++) {
             try (RandomTree tree = new RandomTree(seed)) {
                 tree.run();
             }

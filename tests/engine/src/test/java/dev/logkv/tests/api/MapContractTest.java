@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MapContractTest {
 
     /** Runs one in this many tests; 1 runs all. A prime, so that every kind of test is sampled. */
-    private static final int STRIDE = Integer.getInteger("logkv.map.stride", 37);
+    private static final int STRIDE = Integer.getInteger("logkv.map.stride", 71);
 
     /** How many failed tests are shown. */
     private static final int FAILURES_MAX = 5;

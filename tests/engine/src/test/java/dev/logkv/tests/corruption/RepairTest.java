@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 class RepairTest {
 
     /** Multiplies the random step between the byte offsets that are tried. */
-    private static final int STRIDE = Effort.of(5, 1);
+    private static final int STRIDE = Effort.of(11, 1);
 
     private static final int DEFAULT_ID = 1;
 

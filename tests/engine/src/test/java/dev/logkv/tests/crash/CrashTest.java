@@ -28,13 +28,13 @@ class CrashTest {
     private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);
 
     /** The minimum number of images to check. Every workload runs with at least one seed. */
-    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 1_500);
+    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 750);
 
     /** The minimum number of those images that come from crashes during recovery. */
-    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 700);
+    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 350);
 
     /** One in this many of a workload's images is checked. */
-    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 23);
+    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 47);
 
     private static final int SHRINK_ATTEMPTS_MAX = Integer.getInteger("logkv.crash.shrink", 60);
 

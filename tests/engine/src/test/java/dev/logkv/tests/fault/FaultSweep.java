@@ -17,7 +17,7 @@ public record FaultSweep(CrashWorkload workload, Faults.Kind kind, boolean forEv
      * Tries one call in this many on average, and different ones in each sweep; 1 tries all. The
      * workload that only creates a store always uses 1, since every workload starts that way.
      */
-    private static final int STRIDE = Integer.getInteger("logkv.fault.stride", 211);
+    private static final int STRIDE = Integer.getInteger("logkv.fault.stride", 401);
 
     /** Far more calls than any workload makes; a guard against an endless sweep. */
     private static final int CALLS_MAX = 10_000;

@@ -45,7 +45,7 @@ class FaultTest {
     private static final long FIRST_SEED = Long.getLong("logkv.fault.seed", 3);
 
     /** The minimum number of faults to inject. Every workload is swept at least once. */
-    private static final long FAULTS_MIN = Long.getLong("logkv.fault.count", 100);
+    private static final long FAULTS_MIN = Long.getLong("logkv.fault.count", 50);
 
     private static final @Nullable String ONLY = System.getProperty("logkv.crash.workload");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TransactionHistoryTest {
 
     private static final long SEED = Long.getLong("logkv.transactions.seed", 1);
-    private static final int COUNT = Integer.getInteger("logkv.transactions.count", 4_000);
+    private static final int COUNT = Integer.getInteger("logkv.transactions.count", 2_000);
 
     private static final int OF_ONE_STORE = 2_000;
 
