@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests which level the compaction picker chooses, and when, as flushes fill the levels. Also
  * covers compaction debt and the size of flushed tables.
  */
+@Tag("slow")
 final class LevelTriggersTest {
 
     private static final Garbage UNMEASURED =

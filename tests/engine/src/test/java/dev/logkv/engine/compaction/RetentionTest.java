@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests which versions, tombstones, expired entries and range deletions a flush or compaction
  * keeps, given the open snapshots.
  */
+@Tag("slow")
 final class RetentionTest {
 
     private static final BucketKey A = new BucketKey(1, new byte[] {'a'});

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the recycling of log segment files. Recovery must never mistake their stale bytes for
  * records.
  */
+@Tag("slow")
 class RecycledSegmentTest {
 
     private static final Path STORE = Path.of("/store");

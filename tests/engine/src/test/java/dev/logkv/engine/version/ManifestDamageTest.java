@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Corrupts every byte of a small manifest. Recovery must report corruption with the file name; only
  * a corrupt last record may be treated as a torn write.
  */
+@Tag("slow")
 class ManifestDamageTest {
 
     private static final String NAME = "000000000001.manifest";

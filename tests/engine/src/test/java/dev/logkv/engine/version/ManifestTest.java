@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the manifest without faults: installing edits, recovery, rolling to a new file, and
  * allocating file numbers.
  */
+@Tag("slow")
 class ManifestTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();

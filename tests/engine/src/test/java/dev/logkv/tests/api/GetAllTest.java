@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that {@code getAll} returns the same values as single gets, whether the newest version is
  * in a memtable or a table.
  */
+@Tag("slow")
 class GetAllTest {
 
     private static final int KEYS = 30_000;

@@ -19,12 +19,14 @@ import dev.logkv.tests.support.OtherProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests two processes that share a backup repository. One does all of its work between two file
  * system calls of the other, at each such point in turn.
  */
+@Tag("slow")
 class BackupsAtOnceTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests point-in-time recovery: restores random times and sequence numbers, and compares each
  * result with a model.
  */
+@Tag("slow")
 class PointInTimeRecoveryTest {
 
     private static final long SEED = Long.getLong("logkv.backup.seed", 1);

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * them. {@link DigitStores} generated the stores.
  */
 @Tag("text")
+@Tag("slow")
 class FileNamesTest {
 
     private static final Options OPTIONS = Options.builder().segmentBytes(1 << 20).build();

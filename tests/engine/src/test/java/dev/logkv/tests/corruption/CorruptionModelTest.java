@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * compactions and restarts. Writes must always succeed. A read must match the model, or fail within
  * a range that the stats report as corrupt.
  */
+@Tag("slow")
 class CorruptionModelTest {
 
     private static final long FIRST_SEED = Long.getLong("logkv.corruption.seed", 1);

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * rolls, flushes, compactions, dropped buckets, restarts of the store or the consumer, and power
  * loss.
  */
+@Tag("slow")
 class FeedModelTest {
 
     private static final int STEPS = Integer.getInteger("logkv.feed.steps", 6_000);

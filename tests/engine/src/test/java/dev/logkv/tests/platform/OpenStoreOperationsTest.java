@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * system's rules for open and mapped files. {@link OtherSystemsTest} repeats them with the rules of
  * Windows and macOS.
  */
+@Tag("slow")
 class OpenStoreOperationsTest {
 
     @TempDir private Path temp;

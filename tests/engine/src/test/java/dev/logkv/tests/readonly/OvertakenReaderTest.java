@@ -20,12 +20,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests read-only access while the writer flushes and deletes log segments. The flush is injected
  * before each of the reader's directory calls in turn, and the reader must still see all writes.
  */
+@Tag("slow")
 class OvertakenReaderTest {
 
     private static final Options OPTIONS =

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests read-only stores with real processes: a writer in another JVM that gets killed, and a
  * read-only mount.
  */
+@Tag("slow")
 class ReadOnlyProcessTest {
 
     private static final int WRITERS = Effort.of(2, 3);

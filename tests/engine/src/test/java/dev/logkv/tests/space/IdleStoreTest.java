@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests an idle or nearly idle store. It must flush, compact and reclaim space by itself, shrink
  * its log and memtable, and then run no background tasks.
  */
+@Tag("slow")
 class IdleStoreTest {
 
     private static final long SEED = 1;

@@ -14,6 +14,7 @@ import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that log segments are sized to suit a small memory budget, so that memtables stay within it
  * without excessive flushes.
  */
+@Tag("slow")
 class IndexMemoryTest {
 
     private static final int BATCHES = 4_000;

@@ -17,9 +17,11 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compacts random ranges between random writes and snapshots, and compares with a map. */
+@Tag("slow")
 class RangeCompactionModelTest {
 
     private static final int KEYS = 600;

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests leak detection. When an unclosed cursor or snapshot is garbage collected, the store must
  * report where it was opened and release what it pinned.
  */
+@Tag("slow")
 class StoreLeakTest {
 
     /** The maximum number of garbage collections to wait for; one is nearly always enough. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Locale;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * <p>System properties: {@code logkv.transactions.count} is the total number of transactions, and
  * {@code logkv.transactions.seed} the first seed.
  */
+@Tag("slow")
 class TransactionHistoryTest {
 
     private static final long SEED = Long.getLong("logkv.transactions.seed", 1);
