@@ -13,14 +13,16 @@ import dev.logkv.server.control.CommandTableCommands;
 import dev.logkv.server.control.CompactionCommands;
 import dev.logkv.server.control.ConfigCommands;
 import dev.logkv.server.control.ConnectionCommands;
+import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.InfoCommand;
-import dev.logkv.server.control.Node;
 import dev.logkv.server.control.PubSubCommands;
 import dev.logkv.server.control.ScriptCommands;
 import dev.logkv.server.control.ServerCommands;
+import dev.logkv.server.control.Settings;
 import dev.logkv.server.control.TrackingCommands;
 import dev.logkv.server.control.TransactionCommands;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.node.Node;
+import dev.logkv.server.script.Scripts;
 import dev.logkv.server.type.bucket.BucketCommands;
 import dev.logkv.server.type.generic.KeyCommands;
 import dev.logkv.server.type.hash.HashCommands;
@@ -31,7 +33,9 @@ import dev.logkv.server.type.stream.StreamNodeLimits;
 import dev.logkv.server.type.string.StringCommands;
 import dev.logkv.server.type.zset.SortedSetCommands;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The list of all groups of commands. */
 final class Commands {
@@ -48,16 +52,16 @@ final class Commands {
                             .toList());
 
     /** What the handlers that do not work on stored data are created from. */
-    private record Server(Executor executor, Node node) {}
+    private record Server(Node node, Deployment deployment, @Nullable Scripts scripts) {}
 
     private Commands() {}
 
-    /** Fills an executor's command table. */
-    static void declare(Executor executor, Node node) {
+    /** Fills a server's command table. */
+    static void declare(Core core, Deployment deployment) {
         declare(
-                executor.commands(),
-                Receiver.of(new Server(executor, node)),
-                executor.cluster() != null);
+                core.commands(),
+                Receiver.of(new Server(core.node(), deployment, core.scripts())),
+                deployment.cluster() != null);
     }
 
     /** Returns whether a name in any case is that of a command with {@link Flag#NEEDS_SESSION}. */
@@ -66,7 +70,8 @@ final class Commands {
         return command != null && command.has(Flag.NEEDS_SESSION);
     }
 
-    private static CommandTable inspect(boolean isClustered) {
+    /** Returns the rows, without handlers that could run. */
+    static CommandTable inspect(boolean isClustered) {
         var table = new CommandTable();
         declare(table, Receiver.absent(), isClustered);
         return table;
@@ -75,21 +80,25 @@ final class Commands {
     /** {@code COMMAND} lists the commands in this order. */
     private static void declare(CommandTable table, Receiver<Server> server, boolean isClustered) {
         var nodeLimits = new StreamNodeLimits();
-        Receiver<Executor> executor = server.map(Server::executor);
-        ConnectionCommands.declare(table, executor.map(ConnectionCommands::new));
-        ClientCommands.declare(table, executor.map(ClientCommands::new));
-        ClientListCommands.declare(table, executor.map(ClientListCommands::new));
-        TrackingCommands.declare(table, executor.map(TrackingCommands::new));
+        Receiver<Node> node = server.map(Server::node);
+        ConnectionCommands.declare(
+                table, node.map(n -> new ConnectionCommands(n.clients(), n.acl(), n.cluster())));
+        ClientCommands.declare(table, node.map(n -> new ClientCommands(n.clients(), n.pause())));
+        ClientListCommands.declare(
+                table, node.map(n -> new ClientListCommands(n.clients(), n.pubSub(), n.acl())));
+        TrackingCommands.declare(
+                table, node.map(n -> new TrackingCommands(n.clients(), n.tracking())));
         CommandTableCommands.declare(table);
         ConfigCommands.declare(
-                table, server.map(s -> new ConfigCommands(s.executor(), s.node(), nodeLimits)));
-        InfoCommand.declare(table, server.map(s -> new InfoCommand(s.executor(), s.node())));
-        ServerCommands.declare(table, executor.map(ServerCommands::new));
+                table, server.map(s -> config(s.node(), s.deployment(), nodeLimits)));
+        InfoCommand.declare(table, server.map(s -> info(s, table)));
+        ServerCommands.declare(table, node.map(n -> new ServerCommands(n.slowLog(), n.cluster())));
         CompactionCommands.declare(
-                table, server.map(s -> new CompactionCommands(s.node().compactions())));
-        AclCommands.declare(table, executor.map(AclCommands::new));
+                table, server.map(s -> new CompactionCommands(s.deployment().compactions())));
+        AclCommands.declare(table, node.map(n -> new AclCommands(n.acl(), table)));
         if (isClustered) {
-            ClusterCommands.declare(table, executor.map(ClusterCommands::new));
+            ClusterCommands.declare(
+                    table, node.map(n -> new ClusterCommands(Objects.requireNonNull(n.cluster()))));
         } else {
             ClusterCommands.declareDisabled(table);
         }
@@ -102,9 +111,35 @@ final class Commands {
         SortedSetCommands.declare(table);
         StreamCommands.declare(table, nodeLimits);
 
-        TransactionCommands.declare(table, executor.map(TransactionCommands::new));
-        ScriptCommands.declare(table, executor.map(ScriptCommands::new));
-        PubSubCommands.declare(table, executor.map(PubSubCommands::new));
+        TransactionCommands.declare(table);
+        ScriptCommands.declare(table, server.map(s -> new ScriptCommands(s.scripts())));
+        PubSubCommands.declare(table, node.map(n -> new PubSubCommands(n.pubSub())));
         BucketCommands.declare(table);
+    }
+
+    private static ConfigCommands config(
+            Node node, Deployment deployment, StreamNodeLimits nodeLimits) {
+        return new ConfigCommands(
+                Settings.of(
+                        node.clients(),
+                        node.slowLog(),
+                        node.tracking().table(),
+                        node.pubSub(),
+                        deployment,
+                        nodeLimits),
+                node.statistics(),
+                node.cluster());
+    }
+
+    private static InfoCommand info(Server server, CommandTable table) {
+        Node node = server.node();
+        return new InfoCommand(
+                node.statistics(),
+                node.clients(),
+                node.tracking(),
+                node.pubSub(),
+                table,
+                server.scripts(),
+                server.deployment());
     }
 }

@@ -1,20 +1,20 @@
 package dev.logkv.server;
 
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Transport;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Transport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The transport of a {@link Session}: passes one request at a time to the event loop. */
 final class InProcessTransport implements Transport {
     private final ScheduledExecutorService loop;
-    private final Executor executor;
+    private final Function<Transport, Client> connector;
 
     // Confined to the event loop.
     private @Nullable Client client;
@@ -22,9 +22,9 @@ final class InProcessTransport implements Transport {
     private @Nullable CompletableFuture<byte[]> pending;
     private boolean closed;
 
-    InProcessTransport(ScheduledExecutorService loop, Executor executor) {
+    InProcessTransport(ScheduledExecutorService loop, Function<Transport, Client> connector) {
         this.loop = loop;
-        this.executor = executor;
+        this.connector = connector;
     }
 
     /** Sends an encoded request and returns the encoded reply. Called by the host's thread. */
@@ -50,7 +50,7 @@ final class InProcessTransport implements Transport {
     private void begin(byte[] request, CompletableFuture<byte[]> reply) {
         pending = reply;
         if (client == null && !closed) {
-            client = executor.connect(this);
+            client = connector.apply(this);
         }
         if (client == null || closed) {
             abort();

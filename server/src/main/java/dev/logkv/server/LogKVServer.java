@@ -2,12 +2,14 @@ package dev.logkv.server;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.control.Compactions;
-import dev.logkv.server.control.Node;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.control.Deployment;
 import dev.logkv.server.http.HttpPort;
+import dev.logkv.server.lane.Backend;
+import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.SocketTransport;
+import dev.logkv.server.node.Node;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
@@ -27,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogKVServer implements AutoCloseable {
 
-    /** The stores that have a server. Two executors would overwrite each other's updates. */
+    /** The stores that have a server. Two servers would overwrite each other's updates. */
     private static final Set<LogKV> SERVED =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
@@ -56,7 +57,8 @@ public final class LogKVServer implements AutoCloseable {
     private final @Nullable LogKV store;
     private final boolean ownsStore;
     private final EventLoop loop;
-    private final Executor executor;
+    private final @Nullable Cluster cluster;
+    private final Core core;
     private final Listener listener;
     private final Compactions compactions;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -68,8 +70,10 @@ public final class LogKVServer implements AutoCloseable {
     private LogKVServer(
             @Nullable LogKV store,
             boolean ownsStore,
+            @Nullable Cluster cluster,
             ServerOptions options,
-            Function<EventLoop, Executor> executorFactory) {
+            UnaryOperator<Committer> decorator) {
+        this.cluster = cluster;
         this.store = store;
         this.ownsStore = ownsStore;
         loop = EventLoops.start("logkv-server");
@@ -78,9 +82,28 @@ public final class LogKVServer implements AutoCloseable {
             throw new IllegalStateException("the store already has a server; close that one first");
         }
         try {
-            executor = executorFactory.apply(loop);
-            compactions = new Compactions(store, executor);
-            listener = SocketTransport.listen(loop, options.address(), options.tls(), executor);
+            var node =
+                    Node.create(loop, cluster, options.limits(), options.clock(), options.users());
+            node.pubSub().setNotifications(options.notifications());
+            Backend home =
+                    store == null
+                            ? LocalBackend.withoutData(node.failures())
+                            : new LocalBackend(
+                                    store,
+                                    decorator.apply(
+                                            new StoreCommitter(store, options.durability())),
+                                    node.failures());
+            ScriptOptions scripts = options.scripts();
+            interpreter = scripts == null ? null : scripts.createInterpreter(options.limits());
+            core = new Core(node, home, interpreter);
+            compactions = new Compactions(core.stores(), cluster);
+            listener =
+                    SocketTransport.listen(
+                            loop,
+                            options.address(),
+                            options.tls(),
+                            node.clients()::countMax,
+                            core::connect);
             begin(options);
         } catch (RuntimeException | Error e) {
             release();
@@ -88,30 +111,18 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
-    private static LogKVServer standalone(
-            LogKV store,
-            boolean ownsStore,
-            ServerOptions options,
-            UnaryOperator<Committer> decorator) {
-        return new LogKVServer(
-                store,
-                ownsStore,
-                options,
-                loop ->
-                        new Executor(
-                                store,
-                                decorator.apply(new StoreCommitter(store, options.durability())),
-                                loop,
-                                options.clock(),
-                                options.limits(),
-                                options.users()));
-    }
-
     /**
      * Binds all ports before the first write, so that a failed start leaves the store unchanged.
      */
     private void begin(ServerOptions options) {
-        var node = new Node(store, options.durability(), listener::address, compactions);
+        Node node = core.node();
+        var deployment =
+                new Deployment(
+                        core.stores(),
+                        cluster,
+                        options.durability(),
+                        listener::address,
+                        compactions);
         InetSocketAddress httpAddress = options.httpAddress();
         HttpPort port =
                 httpAddress == null
@@ -119,24 +130,18 @@ public final class LogKVServer implements AutoCloseable {
                         : new HttpPort(
                                 httpAddress,
                                 options.tls(),
-                                options.httpAccess(executor),
-                                node,
-                                executor);
+                                options.httpAccess(node.acl(), core.commands()),
+                                deployment,
+                                node.statistics(),
+                                node.slowLog());
         http = port;
-        executor.pubSub().setNotifications(options.notifications());
-        ScriptOptions scripts = options.scripts();
-        if (scripts != null) {
-            Interpreter created = scripts.createInterpreter(options.limits());
-            interpreter = created;
-            executor.enableScripts(created);
-        }
-        Commands.declare(executor, node);
-        executor.start();
+        Commands.declare(core, deployment);
+        core.start();
         listener.startAccepting();
         if (port != null) {
             port.start(loop);
         }
-        var _ = executor.ended().whenComplete((_, failure) -> endNode(failure));
+        var _ = core.ended().whenComplete((_, failure) -> endNode(failure));
         loop.terminationFuture()
                 .addListener(
                         end -> {
@@ -176,7 +181,7 @@ public final class LogKVServer implements AutoCloseable {
         }
         LogKV store = LogKV.open(directory, options.storeOptions(directory).build());
         try {
-            return standalone(store, true, options, UnaryOperator.identity());
+            return new LogKVServer(store, true, null, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {
             try (store) {
                 throw e;
@@ -203,7 +208,7 @@ public final class LogKVServer implements AutoCloseable {
     /** Serves a store with a decorator around its committer. */
     static LogKVServer start(
             LogKV store, ServerOptions options, UnaryOperator<Committer> decorator) {
-        return standalone(store, false, options, decorator);
+        return new LogKVServer(store, false, null, options, decorator);
     }
 
     /**
@@ -211,17 +216,7 @@ public final class LogKVServer implements AutoCloseable {
      */
     static LogKVServer start(Cluster cluster, ServerOptions options) {
         try {
-            return new LogKVServer(
-                    null,
-                    false,
-                    options,
-                    loop ->
-                            new Executor(
-                                    cluster,
-                                    loop,
-                                    options.clock(),
-                                    options.limits(),
-                                    options.users()));
+            return new LogKVServer(null, false, cluster, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {
             try (cluster) {
                 throw e;
@@ -281,7 +276,7 @@ public final class LogKVServer implements AutoCloseable {
 
     /** Opens a session, for commands that depend on earlier ones. The caller must close it. */
     public Session session() {
-        return new Session(new InProcessTransport(loop, executor));
+        return new Session(new InProcessTransport(loop, core::connect));
     }
 
     /**
@@ -313,7 +308,7 @@ public final class LogKVServer implements AutoCloseable {
         // The compaction is awaited last, because closing a store ends its wait for a flush.
         try (compactions;
                 LogKV _ = ownsStore ? store : null;
-                Cluster _ = executor.cluster()) {
+                Cluster _ = cluster) {
             try {
                 stopServing();
             } finally {
@@ -334,10 +329,10 @@ public final class LogKVServer implements AutoCloseable {
         Optional.ofNullable(http).ifPresent(HttpPort::markStopping);
         if (!loop.isShuttingDown()) {
             try {
-                Optional.ofNullable(executor.cluster()).ifPresent(Cluster::handOver);
+                Optional.ofNullable(cluster).ifPresent(Cluster::handOver);
             } finally {
                 listener.stopAccepting();
-                executor.stop().join();
+                core.stop().join();
                 listener.drainConnections();
             }
         }

@@ -1,6 +1,6 @@
 package dev.logkv.server;
 
-import dev.logkv.server.executor.Limits;
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.InterpreterProvider;
 import java.time.Duration;

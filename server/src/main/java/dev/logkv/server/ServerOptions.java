@@ -8,13 +8,14 @@ import dev.logkv.server.acl.AclFile;
 import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.Login;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Limits;
-import dev.logkv.server.executor.NotificationClasses;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.http.Access;
 import dev.logkv.server.net.PemFile;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsIdentity;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.spi.InterpreterProvider;
 import dev.logkv.server.spi.NodeSettings;
 import java.net.InetAddress;
@@ -127,8 +128,8 @@ public final class ServerOptions {
         return ports.httpAddress();
     }
 
-    Access httpAccess(Executor executor) {
-        return new Access(ports.httpHosts(), executor);
+    Access httpAccess(Acl acl, CommandTable commands) {
+        return new Access(ports.httpHosts(), acl, commands);
     }
 
     @Nullable Tls tls() {

@@ -1,12 +1,20 @@
 package dev.logkv.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.TOP_LEVEL_CLASSES;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
+import dev.logkv.server.lane.Lane;
+import dev.logkv.server.node.Node;
+import dev.logkv.server.routing.Lanes;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -36,7 +44,12 @@ class LayerRuleTest {
                     "type.stream",
                     "type.bucket",
                     "type.generic",
-                    "executor",
+                    "measure",
+                    "connection",
+                    "node",
+                    "lane",
+                    "routing",
+                    "script",
                     "control",
                     "net",
                     "client",
@@ -64,6 +77,48 @@ class LayerRuleTest {
                     .allowEmptyShould(true)
                     .check(CLASSES);
         }
+    }
+
+    @Test
+    void packages_areAllLayers() {
+        assertThat(CLASSES.getPackage(ROOT).getSubpackagesInTree())
+                .map(found -> found.getName().substring(ROOT.length() + 1))
+                .containsExactlyInAnyOrderElementsOf(LAYERS);
+    }
+
+    /** Any other class that took it would use it as a service locator. */
+    @Test
+    void node_isUsedOnlyForWiring() {
+        classes()
+                .that()
+                .belongToAnyOf(Node.class)
+                .should()
+                .onlyHaveDependentClassesThat()
+                .belongToAnyOf(
+                        Node.class,
+                        LogKVServer.class,
+                        Core.class,
+                        Commands.class,
+                        Lanes.class,
+                        Lane.class)
+                .check(CLASSES);
+    }
+
+    @Test
+    void core_assignsNoFieldOfAnotherClass() {
+        fields().that()
+                .areDeclaredInClassesThat(
+                        resideInAnyPackage(
+                                        ROOT + ".connection",
+                                        ROOT + ".node",
+                                        ROOT + ".lane",
+                                        ROOT + ".routing")
+                                .and(TOP_LEVEL_CLASSES))
+                .and()
+                .areNotFinal()
+                .should()
+                .bePrivate()
+                .check(CLASSES);
     }
 
     @Test

@@ -5,18 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
-import dev.logkv.server.control.Compactions;
-import dev.logkv.server.control.Node;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.testing.FakeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -108,19 +102,6 @@ class ManualTest {
     }
 
     private static List<Command> allCommands() {
-        ServerOptions options = ServerOptions.defaults();
-        try (var cluster = new FakeCluster(1);
-                ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor()) {
-            var executor =
-                    new Executor(cluster, loop, options.clock(), options.limits(), options.users());
-            Commands.declare(
-                    executor,
-                    new Node(
-                            null,
-                            options.durability(),
-                            options::address,
-                            new Compactions(null, executor)));
-            return executor.commands().all();
-        }
+        return Commands.inspect(true).all();
     }
 }

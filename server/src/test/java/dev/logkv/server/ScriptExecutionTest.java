@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.node.Stores;
 import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
@@ -216,7 +216,7 @@ class ScriptExecutionTest {
             node.expect("DBSIZE", ":0");
             node.expect("EVAL PING 0", "+PONG");
             assertThat(node.client().call("EVAL", "SET {a}x 1", 1, "a")).isEqualTo("+OK");
-            assertThat(Executor.counts(node.replica(2)).keys()).isOne();
+            assertThat(Stores.counts(node.replica(2)).keys()).isOne();
         }
 
         @Test

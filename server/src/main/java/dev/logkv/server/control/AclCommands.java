@@ -12,10 +12,10 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Acl;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.DenialLog;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.DenialLog;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
@@ -31,12 +31,12 @@ public final class AclCommands {
     private static final int PASSWORD_BITS_DEFAULT = 256;
     private static final int PASSWORD_BITS_MAX = 4096;
 
-    private final Executor executor;
+    private final CommandTable commands;
     private final Acl acl;
 
-    public AclCommands(Executor executor) {
-        this.executor = executor;
-        this.acl = executor.acl();
+    public AclCommands(Acl acl, CommandTable commands) {
+        this.commands = commands;
+        this.acl = acl;
     }
 
     public static void declare(CommandTable table, Receiver<AclCommands> self) {
@@ -44,7 +44,7 @@ public final class AclCommands {
         group.connection("acl|whoami", 2, "")
                 .noKeys()
                 .ordinary()
-                .runs(call -> call.reply().bulk(Text.utf8(Client.of(call).userName())));
+                .runs(call -> call.reply().bulk(Text.utf8(Client.of(call).session().userName())));
         group.node("acl|users", 2, "")
                 .noKeys()
                 .admin()
@@ -121,7 +121,7 @@ public final class AclCommands {
         }
         writeAll(
                 call.reply(),
-                executor.commands().all().stream()
+                commands.all().stream()
                         .filter(command -> command.categories().contains(category))
                         .map(Command::name)
                         .toList());
@@ -136,7 +136,7 @@ public final class AclCommands {
         byte[][] request = call.arguments(3).toArray(byte[][]::new);
         Command command;
         try {
-            command = executor.commands().find(request);
+            command = commands.find(request);
         } catch (CommandException _) {
             throw new CommandException("ERR Command '" + Text.excerpt(request[0]) + "' not found");
         }
@@ -198,8 +198,7 @@ public final class AclCommands {
             throw new CommandException(
                     "ERR This Redis instance is not configured to use an ACL file. Start the server with --acl-file FILE");
         }
-        executor.dispatcher()
-                .replyLater(() -> acl.reload(Client.of(call)), (reply, _) -> reply.ok());
+        Execution.of(call).replyLater(() -> acl.reload(Client.of(call)), (reply, _) -> reply.ok());
     }
 
     private static void refuse(Call call) {

@@ -8,18 +8,21 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.node.Pause;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 
 /** The subcommands of {@code CLIENT} that change the caller's connection or hold up others. */
 public final class ClientCommands {
-    private final Executor executor;
+    private final Clients clients;
+    private final Pause pause;
 
-    public ClientCommands(Executor executor) {
-        this.executor = executor;
+    public ClientCommands(Clients clients, Pause pause) {
+        this.clients = clients;
+        this.pause = pause;
     }
 
     public static void declare(CommandTable table, Receiver<ClientCommands> self) {
@@ -92,36 +95,38 @@ public final class ClientCommands {
     }
 
     private static void setName(Call call) {
-        Client.of(call).setName(word(call.argument(2), "Client names"));
+        Client.of(call).session().setName(word(call.argument(2), "Client names"));
         call.reply().ok();
     }
 
     private static void getName(Call call) {
-        byte[] name = Client.of(call).name();
+        byte[] name = Client.of(call).session().name();
         call.reply().bulk(name.length == 0 ? null : name);
     }
 
     private static void setLibrary(Call call) {
         String attribute = Text.excerpt(call.argument(2));
         switch (call.keyword(2)) {
-            case "LIB-NAME" -> Client.of(call).setLibraryName(word(call.argument(3), attribute));
-            case "LIB-VER" -> Client.of(call).setLibraryVersion(word(call.argument(3), attribute));
+            case "LIB-NAME" ->
+                    Client.of(call).session().setLibraryName(word(call.argument(3), attribute));
+            case "LIB-VER" ->
+                    Client.of(call).session().setLibraryVersion(word(call.argument(3), attribute));
             default -> throw new CommandException("ERR Unrecognized option '" + attribute + "'");
         }
         call.reply().ok();
     }
 
     private static void setNoEvict(Call call) {
-        Client.of(call).setNoEvict(choice(call, 2, "ON", "OFF"));
+        Client.of(call).session().setNoEvict(choice(call, 2, "ON", "OFF"));
         call.reply().ok();
     }
 
     private static void setReplyMode(Call call) {
         Client client = Client.of(call);
         if (call.keyword(2).equals("SKIP")) {
-            client.skipNextReply();
+            client.session().skipNextReply();
         } else {
-            client.setReplying(choice(call, 2, "ON", "OFF"));
+            client.session().setReplying(choice(call, 2, "ON", "OFF"));
         }
         call.reply().ok();
     }
@@ -136,12 +141,12 @@ public final class ClientCommands {
             throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
         }
         long millis = timeoutMillis(call, 2);
-        call.defer(() -> executor.pause().start(millis, mode.equals("ALL")));
+        call.defer(() -> pause.start(millis, mode.equals("ALL")));
         call.reply().ok();
     }
 
     private void unpause(Call call) {
-        call.defer(executor.pause()::end);
+        call.defer(pause::end);
         call.reply().ok();
     }
 
@@ -155,7 +160,7 @@ public final class ClientCommands {
         }
         String error =
                 reason.equals("ERROR") ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null;
-        Client client = executor.clients().find(call.integer(2));
-        call.reply().integer(client != null && executor.interrupt(client, error));
+        Client client = clients.find(call.integer(2));
+        call.reply().integer(client != null && client.interrupt(error));
     }
 }

@@ -8,10 +8,12 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.ClientDescription;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Transport;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Transport;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.ClientDescription;
+import dev.logkv.server.node.PubSub;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
@@ -23,10 +25,14 @@ import java.util.stream.Stream;
 
 /** The subcommands of {@code CLIENT} that describe connections, or select some to close them. */
 public final class ClientListCommands {
-    private final Executor executor;
+    private final Clients clients;
+    private final PubSub pubSub;
+    private final Acl acl;
 
-    public ClientListCommands(Executor executor) {
-        this.executor = executor;
+    public ClientListCommands(Clients clients, PubSub pubSub, Acl acl) {
+        this.clients = clients;
+        this.pubSub = pubSub;
+        this.acl = acl;
     }
 
     public static void declare(CommandTable table, Receiver<ClientListCommands> self) {
@@ -52,25 +58,25 @@ public final class ClientListCommands {
     }
 
     private void list(Call call) {
-        Stream<Client> clients = executor.clients().active().stream();
+        Stream<Client> listed = clients.active().stream();
         if (call.count() == 4 && call.keyword(2).equals("TYPE")) {
-            clients = clients.filter(ofType(call, 3));
+            listed = listed.filter(ofType(call, 3));
         } else if (call.count() > 3 && call.keyword(2).equals("ID")) {
-            clients =
+            listed =
                     call.arguments(3).stream()
                             .map(id -> Numbers.parseInteger(id, "ERR Invalid client ID"))
-                            .flatMap(id -> Stream.ofNullable(executor.clients().find(id)));
+                            .flatMap(id -> Stream.ofNullable(clients.find(id)));
         } else if (call.count() != 2) {
             throw CommandException.syntax();
         }
-        describe(call, clients.toList());
+        describe(call, listed.toList());
     }
 
     private void kill(Call call) {
         boolean oldForm = call.count() == 3;
         Client self = Client.of(call);
         List<Client> victims =
-                executor.clients().active().stream()
+                clients.active().stream()
                         .filter(
                                 oldForm
                                         ? withAddress(call.argument(2), Transport::remoteAddress)
@@ -85,7 +91,7 @@ public final class ClientListCommands {
             call.reply().ok();
         }
         for (Client victim : victims) {
-            call.defer(victim.equals(self) ? self::quit : () -> executor.clients().kill(victim));
+            call.defer(victim.equals(self) ? self.session()::quit : () -> clients.kill(victim));
         }
     }
 
@@ -125,8 +131,8 @@ public final class ClientListCommands {
 
     private Predicate<Client> ofType(Call call, int index) {
         return switch (call.keyword(index)) {
-            case "NORMAL" -> client -> !executor.pubSub().isSubscribed(client);
-            case "PUBSUB" -> executor.pubSub()::isSubscribed;
+            case "NORMAL" -> client -> !client.session().isSubscribed();
+            case "PUBSUB" -> client -> client.session().isSubscribed();
             case "MASTER", "REPLICA", "SLAVE" -> _ -> false;
             default ->
                     throw new CommandException(
@@ -135,11 +141,11 @@ public final class ClientListCommands {
     }
 
     private Predicate<Client> ofUser(byte[] name) {
-        User user = executor.acl().users().find(name);
+        User user = acl.users().find(name);
         if (user == null) {
             throw new CommandException("ERR No such user '" + Text.excerpt(name) + "'");
         }
-        return client -> client.userName().equals(user.name());
+        return client -> client.session().userName().equals(user.name());
     }
 
     private static Predicate<Client> withAddress(byte[] address, Function<Transport, String> end) {
@@ -150,7 +156,7 @@ public final class ClientListCommands {
     private void describe(Call call, List<Client> clients) {
         var text = new StringBuilder();
         for (Client client : clients) {
-            String line = ClientDescription.of(executor, client, call.now());
+            String line = ClientDescription.of(client, pubSub, call.now());
             call.reserve(line.length());
             text.append(line).append('\n');
         }

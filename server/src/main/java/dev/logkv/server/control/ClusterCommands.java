@@ -9,25 +9,22 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.connection.Client;
 import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.lane.Execution;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology.Member;
 import java.util.List;
-import java.util.Objects;
 
 /** The commands of Redis Cluster's clients, and those of a cluster's operator. */
 public final class ClusterCommands {
-    private final Executor executor;
     private final Cluster cluster;
 
-    public ClusterCommands(Executor executor) {
-        this.executor = executor;
-        this.cluster = Objects.requireNonNull(executor.cluster());
+    public ClusterCommands(Cluster cluster) {
+        this.cluster = cluster;
     }
 
     /** Declares the commands of a standalone server, which only refuse. */
@@ -172,7 +169,7 @@ public final class ClusterCommands {
     }
 
     private static void setReadOnly(Call call, boolean readOnly) {
-        Client.of(call).setReadOnly(readOnly);
+        Client.of(call).session().setReadOnly(readOnly);
         call.reply().ok();
     }
 
@@ -182,11 +179,11 @@ public final class ClusterCommands {
 
     private void remove(Call call) {
         String id = Text.excerpt(call.argument(2));
-        executor.dispatcher().replyLater(() -> cluster.remove(id), (reply, _) -> reply.ok());
+        Execution.of(call).replyLater(() -> cluster.remove(id), (reply, _) -> reply.ok());
     }
 
     private void rebalance(Call call) {
-        executor.dispatcher()
+        Execution.of(call)
                 .replyLater(
                         cluster::rebalance,
                         (reply, move) ->
@@ -194,7 +191,7 @@ public final class ClusterCommands {
     }
 
     private void digest(Call call) {
-        executor.dispatcher().replyLater(cluster::digests, ClusterCommands::digests);
+        Execution.of(call).replyLater(cluster::digests, ClusterCommands::digests);
     }
 
     private static void digests(ReplyBuffer reply, List<Cluster.Digest> digests) {

@@ -74,7 +74,7 @@ public final class CompactionCommands {
     }
 
     private void start(Call call) {
-        call.reply().integer(compactions.start(scope(call)));
+        call.reply().integer(compactions.start(call, scope(call)));
     }
 
     private void status(Call call) {

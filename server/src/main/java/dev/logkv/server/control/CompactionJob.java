@@ -4,7 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
 import dev.logkv.Stats;
 import dev.logkv.server.control.CompactionStatus.State;
-import dev.logkv.server.executor.Failures;
+import dev.logkv.server.node.Failures;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;

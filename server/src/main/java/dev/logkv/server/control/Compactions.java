@@ -1,7 +1,8 @@
 package dev.logkv.server.control;
 
-import dev.logkv.LogKV;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.command.Call;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.Stores;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a server's manual compactions, one at a time, on a thread of their own. Thread-safe. */
 public final class Compactions implements AutoCloseable {
-    private final @Nullable LogKV standalone;
-    private final Executor executor;
+    private final Stores stores;
+    private final @Nullable Cluster cluster;
 
     /** The first job starts the thread. */
     private final ExecutorService worker =
@@ -26,11 +27,11 @@ public final class Compactions implements AutoCloseable {
     private @Nullable CompactionJob last;
 
     /**
-     * @param standalone null for a node of a cluster
+     * @param cluster null for a standalone server
      */
-    public Compactions(@Nullable LogKV standalone, Executor executor) {
-        this.standalone = standalone;
-        this.executor = executor;
+    public Compactions(Stores stores, @Nullable Cluster cluster) {
+        this.stores = stores;
+        this.cluster = cluster;
     }
 
     /** Returns the status of the last compaction. */
@@ -56,7 +57,7 @@ public final class Compactions implements AutoCloseable {
      *
      * @throws CommandException if one is active, or inside a transaction
      */
-    synchronized long start(CompactionScope scope) {
+    synchronized long start(Call call, CompactionScope scope) {
         CompactionStatus status = status();
         if (status.state().isActive()) {
             throw new CommandException(
@@ -64,17 +65,16 @@ public final class Compactions implements AutoCloseable {
         }
         long id = status.id() + 1;
         var job = new CompactionJob(id, scope, this::targets);
-        executor.dispatcher().afterCommit(() -> worker.execute(job));
+        Execution.of(call).afterCommit(() -> worker.execute(job));
         last = job;
         return id;
     }
 
     private CompactionJob.Targets targets() {
-        Cluster cluster = executor.cluster();
         if (cluster == null) {
-            return new CompactionJob.Targets(Stores.of(standalone, executor), 0);
+            return new CompactionJob.Targets(stores.all(), 0);
         }
-        List<Replica> replicas = executor.replicas();
+        List<Replica> replicas = stores.replicas();
         Topology topology = cluster.topology();
         Set<Integer> missing = new HashSet<>();
         for (Topology.Shard shard : topology.shards()) {

@@ -7,27 +7,31 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
-import dev.logkv.server.type.stream.StreamNodeLimits;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The subcommands of {@code CONFIG}, which work on the table of {@link Settings}. */
 public final class ConfigCommands {
-    private final Executor executor;
+    private final Statistics statistics;
+    private final @Nullable Cluster cluster;
     private final Map<String, Setting> byName = new LinkedHashMap<>();
 
-    public ConfigCommands(Executor executor, Node node, StreamNodeLimits nodeLimits) {
-        this.executor = executor;
-        for (Setting setting : Settings.of(executor, node, nodeLimits)) {
+    public ConfigCommands(List<Setting> all, Statistics statistics, @Nullable Cluster cluster) {
+        this.statistics = statistics;
+        this.cluster = cluster;
+        for (Setting setting : all) {
             setting.names().forEach(name -> byName.put(name, setting));
         }
     }
@@ -76,7 +80,6 @@ public final class ConfigCommands {
         if (call.count() % 2 != 0) {
             throw CommandException.syntax();
         }
-        Cluster cluster = executor.cluster();
         var seen = new HashSet<Setting>();
         for (int i = 2; i < call.count(); i += 2) {
             String name = Text.excerpt(call.argument(i));
@@ -101,7 +104,7 @@ public final class ConfigCommands {
             } catch (IllegalArgumentException e) {
                 throw refused(name, String.valueOf(e.getMessage()));
             }
-            executor.dispatcher().onUndo(() -> setting.setter().accept(previous));
+            Execution.of(call).onUndo(() -> setting.setter().accept(previous));
         }
         call.reply().ok();
     }
@@ -112,7 +115,7 @@ public final class ConfigCommands {
             throw new IllegalArgumentException("in a cluster, set it with a command of its own");
         }
         String classes = Settings.parseNotifications(value).setting();
-        executor.dispatcher()
+        Execution.of(call)
                 .replyLater(
                         () -> cluster.configure(Settings.NOTIFICATIONS, classes),
                         (reply, _) -> reply.ok());
@@ -124,7 +127,7 @@ public final class ConfigCommands {
     }
 
     private void resetStatistics(Call call) {
-        executor.statistics().reset();
+        statistics.reset();
         call.reply().ok();
     }
 }

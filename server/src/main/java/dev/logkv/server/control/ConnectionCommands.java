@@ -16,14 +16,17 @@ import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.storage.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that set up, test and end a connection. */
 public final class ConnectionCommands {
@@ -33,10 +36,14 @@ public final class ConnectionCommands {
 
     private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
 
-    private final Executor executor;
+    private final Clients clients;
+    private final Acl acl;
+    private final @Nullable Cluster cluster;
 
-    public ConnectionCommands(Executor executor) {
-        this.executor = executor;
+    public ConnectionCommands(Clients clients, Acl acl, @Nullable Cluster cluster) {
+        this.clients = clients;
+        this.acl = acl;
+        this.cluster = cluster;
     }
 
     public static void declare(CommandTable table, Receiver<ConnectionCommands> self) {
@@ -76,7 +83,7 @@ public final class ConnectionCommands {
         Client client = Client.of(call);
         long version =
                 call.count() == 1
-                        ? (client.isResp3() ? 3 : 2)
+                        ? (client.session().isResp3() ? 3 : 2)
                         : Numbers.parseInteger(
                                 call.argument(1),
                                 "ERR Protocol version is not an integer or out of range");
@@ -86,7 +93,7 @@ public final class ConnectionCommands {
         byte[] name = null;
         for (int i = 2; i < call.count(); i += 2) {
             if (call.keyword(i).equals("AUTH") && i + 2 < call.count()) {
-                executor.acl().authenticate(call, call.argument(i + 1), call.argument(i + 2));
+                acl.authenticate(call, call.argument(i + 1), call.argument(i + 2));
                 i++;
             } else if (call.keyword(i).equals("SETNAME") && i + 1 < call.count()) {
                 name = call.argument(i + 1);
@@ -97,14 +104,14 @@ public final class ConnectionCommands {
                                 + "'");
             }
         }
-        if (!client.isAuthenticated()) {
+        if (!client.session().isAuthenticated()) {
             throw new CommandException(
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time");
         }
         if (name != null) {
-            client.setName(ClientCommands.word(name, "Client names"));
+            client.session().setName(ClientCommands.word(name, "Client names"));
         }
-        client.setResp3(version == 3);
+        client.session().setResp3(version == 3);
         ReplyBuffer reply = call.reply();
         reply.setResp3(version == 3);
         reply.map(7);
@@ -112,8 +119,8 @@ public final class ConnectionCommands {
         reply.integer(version);
         reply.bulk("id");
         reply.integer(client.id());
-        String role = Replication.of(executor).master() == null ? "master" : "replica";
-        List.of("mode", Replication.mode(executor), "role", role, "modules").forEach(reply::bulk);
+        String role = Replication.of(cluster).master() == null ? "master" : "replica";
+        List.of("mode", Replication.mode(cluster), "role", role, "modules").forEach(reply::bulk);
         reply.array(0);
     }
 
@@ -121,15 +128,14 @@ public final class ConnectionCommands {
         if (call.count() > 3) {
             throw CommandException.syntax();
         }
-        if (call.count() == 2 && executor.acl().users().defaultUser().acceptsAnyPassword()) {
+        if (call.count() == 2 && acl.users().defaultUser().acceptsAnyPassword()) {
             throw new CommandException(
                     "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?");
         }
-        executor.acl()
-                .authenticate(
-                        call,
-                        call.count() == 2 ? DEFAULT_USER : call.argument(1),
-                        call.argument(call.count() - 1));
+        acl.authenticate(
+                call,
+                call.count() == 2 ? DEFAULT_USER : call.argument(1),
+                call.argument(call.count() - 1));
         call.reply().ok();
     }
 
@@ -137,7 +143,7 @@ public final class ConnectionCommands {
         if (call.keyspace().isClustered() && call.integer(1) != 0) {
             call.refuseInCluster("SELECT");
         }
-        Client.of(call).select(call.database(1, Numbers.NOT_AN_INTEGER).index());
+        Client.of(call).session().select(call.database(1, Numbers.NOT_AN_INTEGER).index());
         call.reply().ok();
     }
 
@@ -147,7 +153,7 @@ public final class ConnectionCommands {
         }
         byte[] message = call.count() == 2 ? call.argument(1) : null;
         Client client = Client.of(call);
-        if (!client.isResp3() && executor.pubSub().isSubscribed(client)) {
+        if (!client.session().isResp3() && client.session().isSubscribed()) {
             call.reply()
                     .bulks(List.of(Text.bytes("pong"), message == null ? Bytes.EMPTY : message));
         } else if (message == null) {
@@ -159,18 +165,18 @@ public final class ConnectionCommands {
 
     private void reset(Call call) {
         Client client = Client.of(call);
-        executor.resetSession(client);
-        client.select(0);
-        client.setResp3(false);
-        client.setName(Bytes.EMPTY);
-        client.setReplying(true);
-        client.setNoEvict(false);
-        client.setUser(executor.acl().initialUser(client.transport()));
+        clients.resetSession(client);
+        client.session().select(0);
+        client.session().setResp3(false);
+        client.session().setName(Bytes.EMPTY);
+        client.session().setReplying(true);
+        client.session().setNoEvict(false);
+        client.session().setUser(acl.initialUser(client.transport()));
         call.reply().status("RESET");
     }
 
     private static void quit(Call call) {
-        Client.of(call).quit();
+        Client.of(call).session().quit();
         call.reply().ok();
     }
 }

@@ -10,15 +10,18 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Scripts;
-import dev.logkv.server.executor.Statistics;
-import dev.logkv.server.executor.Statistics.CommandCounter;
-import dev.logkv.server.executor.Statistics.Counter;
-import dev.logkv.server.executor.Statistics.Gauge;
+import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.measure.Statistics.Gauge;
+import dev.logkv.server.node.PubSub;
+import dev.logkv.server.node.Stores;
+import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.script.Scripts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,11 +32,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** {@code INFO}. Fields of Redis that have no counterpart in this server are left out. */
 public final class InfoCommand {
@@ -45,9 +50,13 @@ public final class InfoCommand {
     /** Linux's {@code USER_HZ}. */
     private static final double TICKS_PER_SECOND = 100;
 
-    private final Executor executor;
+    private final Clients clients;
+    private final Tracking tracking;
+    private final PubSub pubSub;
+    private final CommandTable commands;
+    private final @Nullable Scripts scripts;
     private final Statistics statistics;
-    private final Node node;
+    private final Deployment deployment;
     private final long startNanos = System.nanoTime();
     private final byte[] runId = new byte[RUN_ID_BYTES];
     private final List<Section> sections =
@@ -65,11 +74,22 @@ public final class InfoCommand {
                     new Section("Store", true, (_, report) -> store(report)),
                     new Section("Keyspace", true, this::keyspace));
 
-    public InfoCommand(Executor executor, Node node) {
-        this.executor = executor;
-        this.statistics = executor.statistics();
-        this.node = node;
-        executor.keyspace().random().nextBytes(runId);
+    public InfoCommand(
+            Statistics statistics,
+            Clients clients,
+            Tracking tracking,
+            PubSub pubSub,
+            CommandTable commands,
+            @Nullable Scripts scripts,
+            Deployment deployment) {
+        this.clients = clients;
+        this.tracking = tracking;
+        this.pubSub = pubSub;
+        this.commands = commands;
+        this.scripts = scripts;
+        this.statistics = statistics;
+        this.deployment = deployment;
+        new SplittableRandom().nextBytes(runId);
     }
 
     public static void declare(CommandTable table, Receiver<InfoCommand> self) {
@@ -105,7 +125,7 @@ public final class InfoCommand {
         Duration uptime = Duration.ofNanos(System.nanoTime() - startNanos);
         report.add("redis_version", ConnectionCommands.REDIS_VERSION);
         report.add("logkv_version", version());
-        report.add("redis_mode", Replication.mode(executor));
+        report.add("redis_mode", Replication.mode(deployment.cluster()));
         report.add(
                 "os",
                 Stream.of("os.name", "os.version", "os.arch")
@@ -115,7 +135,7 @@ public final class InfoCommand {
         report.add("java_version", Runtime.version());
         report.add("process_id", ProcessHandle.current().pid());
         report.add("run_id", HexFormat.of().formatHex(runId));
-        report.add("tcp_port", node.address().get().getPort());
+        report.add("tcp_port", deployment.address().get().getPort());
         report.add("server_time_usec", call.now() * 1000);
         report.add("uptime_in_seconds", uptime.toSeconds());
         report.add("uptime_in_days", uptime.toDays());
@@ -135,12 +155,11 @@ public final class InfoCommand {
         for (Gauge gauge : Gauge.values()) {
             report.add(gauge, statistics.get(gauge));
         }
-        report.add("maxclients", executor.clients().countMax());
-        report.add("tracking_clients", executor.tracking().clientCount());
+        report.add("maxclients", clients.countMax());
+        report.add("tracking_clients", tracking.clientCount());
     }
 
     private void memory(Report report) {
-        Scripts scripts = executor.scripts();
         Runtime runtime = Runtime.getRuntime();
         report.addBytes("used_memory", runtime.totalMemory() - runtime.freeMemory());
         report.addBytes("heap_max", runtime.maxMemory());
@@ -164,20 +183,20 @@ public final class InfoCommand {
             report.add(counter, statistics.get(counter));
         }
         report.add("evicted_keys", 0);
-        report.add("pubsub_channels", executor.pubSub().channels().names().size());
-        report.add("pubsub_patterns", executor.pubSub().patterns().names().size());
-        report.add("pubsubshard_channels", executor.pubSub().shardChannels().names().size());
-        report.add("tracking_total_keys", executor.tracking().table().keys());
-        report.add("tracking_total_items", executor.tracking().table().items());
-        report.add("tracking_total_prefixes", executor.tracking().prefixCount());
+        report.add("pubsub_channels", pubSub.channels().names().size());
+        report.add("pubsub_patterns", pubSub.patterns().names().size());
+        report.add("pubsubshard_channels", pubSub.shardChannels().names().size());
+        report.add("tracking_total_keys", tracking.table().keys());
+        report.add("tracking_total_items", tracking.table().items());
+        report.add("tracking_total_prefixes", tracking.prefixCount());
     }
 
     private void replication(Report report) {
-        Replication.of(executor).writeInfo(report);
+        Replication.of(deployment.cluster()).writeInfo(report);
     }
 
     private void cluster(Report report) {
-        report.add("cluster_enabled", executor.cluster() == null ? 0 : 1);
+        report.add("cluster_enabled", deployment.cluster() == null ? 0 : 1);
     }
 
     /** Java reports only the sum of the two times, so they come from Linux's {@code /proc}. */
@@ -194,7 +213,7 @@ public final class InfoCommand {
     }
 
     private void commands(Report report) {
-        for (Command command : executor.commands().all()) {
+        for (Command command : commands.all()) {
             long calls = statistics.get(command, CommandCounter.CALLS);
             long rejected = statistics.get(command, CommandCounter.REJECTED_CALLS);
             long nanos = statistics.get(command, CommandCounter.NANOS);
@@ -221,7 +240,7 @@ public final class InfoCommand {
 
     /** A node reports the sums over its replicas, except for the headroom: they share a disk. */
     private void store(Report report) {
-        List<LogKV> stores = Stores.of(node.store(), executor);
+        List<LogKV> stores = deployment.stores().all();
         List<Stats> all = stores.stream().map(LogKV::stats).toList();
         BiConsumer<String, ToLongFunction<Stats>> sum =
                 (field, value) -> report.add(field, all.stream().mapToLong(value).sum());
@@ -248,15 +267,18 @@ public final class InfoCommand {
             written += stats.tree().appendedBytes() * stats.tree().writeAmplification();
         }
         report.addDecimal("store_write_amplification", appended == 0 ? 0 : written / appended);
-        CompactionStatus compaction = node.compactions().status();
+        CompactionStatus compaction = deployment.compactions().status();
         report.add("manual_compaction_state", compaction.state().label());
         CompactionCommands.numbers(compaction)
                 .forEach((name, number) -> report.add("manual_compaction_" + name, number));
     }
 
     private void keyspace(Call call, Report report) {
-        if (executor.cluster() != null) {
-            database(report, 0, executor.replicas().stream().map(Executor::counts).toList());
+        if (deployment.cluster() != null) {
+            database(
+                    report,
+                    0,
+                    deployment.stores().replicas().stream().map(Stores::counts).toList());
             return;
         }
         for (int index = 0; index < Keyspace.DATABASES; index++) {

@@ -8,31 +8,30 @@ import static dev.logkv.server.command.Flag.PUBLISHES;
 import static dev.logkv.server.command.Flag.WHILE_SUBSCRIBED;
 
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Dispatcher;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.PubSub;
-import dev.logkv.server.executor.Subscriptions;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.PubSub;
+import dev.logkv.server.node.Subscriptions;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
+import dev.logkv.server.spi.Cluster.Publication;
 import dev.logkv.server.storage.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of publish and subscribe. Messages are delivered at most once and never stored. */
 public final class PubSubCommands {
-    private final Dispatcher dispatcher;
     private final PubSub pubSub;
 
-    public PubSubCommands(Executor executor) {
-        this.dispatcher = executor.dispatcher();
-        this.pubSub = executor.pubSub();
+    public PubSubCommands(PubSub pubSub) {
+        this.pubSub = pubSub;
     }
 
     public static void declare(CommandTable table, Receiver<PubSubCommands> self) {
@@ -125,11 +124,11 @@ public final class PubSubCommands {
     }
 
     private void subscribe(Call call, Subscriptions kind) {
-        call.reserve((long) call.count() * Client.REGISTRATION_BYTES);
+        call.reserve((long) call.count() * Caller.REGISTRATION_BYTES);
         Client client = Client.of(call);
         for (byte[] name : call.arguments(1)) {
             if (kind.subscribe(client, name)) {
-                dispatcher.onUndo(() -> kind.unsubscribe(client, name));
+                Execution.of(call).onUndo(() -> kind.unsubscribe(client, name));
             }
             confirm(call, kind, name);
         }
@@ -140,7 +139,7 @@ public final class PubSubCommands {
         List<byte[]> names = call.count() > 1 ? call.arguments(1) : kind.namesOf(client);
         for (byte[] name : names) {
             if (kind.unsubscribe(client, name)) {
-                dispatcher.onUndo(() -> kind.subscribe(client, name));
+                Execution.of(call).onUndo(() -> kind.subscribe(client, name));
             }
             confirm(call, kind, name);
         }
@@ -164,7 +163,8 @@ public final class PubSubCommands {
     }
 
     private void publish(Call call, boolean sharded) {
-        call.reply().integer(pubSub.publish(call, call.argument(1), call.argument(2), sharded));
+        var publication = new Publication(call.argument(1), call.argument(2), sharded);
+        call.reply().integer(Execution.of(call).publish(call, publication));
     }
 
     private static void names(Call call, Subscriptions kind) {

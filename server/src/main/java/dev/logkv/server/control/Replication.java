@@ -1,6 +1,5 @@
 package dev.logkv.server.control;
 
-import dev.logkv.server.executor.Executor;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeAddress;
@@ -23,8 +22,7 @@ record Replication(
 
     record Follower(NodeAddress address, long offset) {}
 
-    static Replication of(Executor executor) {
-        Cluster cluster = executor.cluster();
+    static Replication of(@Nullable Cluster cluster) {
         if (cluster == null) {
             return STANDALONE;
         }
@@ -42,8 +40,7 @@ record Replication(
     }
 
     /** Returns how many replicas besides the leader have an acknowledged write, in any shard. */
-    static long guaranteedReplicas(Executor executor) {
-        Cluster cluster = executor.cluster();
+    static long guaranteedReplicas(@Nullable Cluster cluster) {
         return cluster == null
                 ? 0
                 : cluster.topology().shards().stream()
@@ -53,8 +50,8 @@ record Replication(
     }
 
     /** Returns the mode that {@code HELLO} and {@code INFO} report. */
-    static String mode(Executor executor) {
-        return executor.cluster() == null ? "standalone" : "cluster";
+    static String mode(@Nullable Cluster cluster) {
+        return cluster == null ? "standalone" : "cluster";
     }
 
     /** Writes the reply to {@code ROLE}. */

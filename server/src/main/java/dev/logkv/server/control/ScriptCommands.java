@@ -11,22 +11,22 @@ import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Scripts;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.script.Scripts;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that run and manage Lua scripts. */
 public final class ScriptCommands {
     private static final String INPUT = " numkeys [key [key ...]] [arg [arg ...]]";
 
-    private final Executor executor;
+    private final @Nullable Scripts scripts;
 
-    public ScriptCommands(Executor executor) {
-        this.executor = executor;
+    public ScriptCommands(@Nullable Scripts scripts) {
+        this.scripts = scripts;
     }
 
     public static void declare(CommandTable table, Receiver<ScriptCommands> self) {
@@ -95,7 +95,7 @@ public final class ScriptCommands {
     }
 
     private Scripts scripts() {
-        return Objects.requireNonNull(executor.scripts(), "the dispatcher has checked this");
+        return Objects.requireNonNull(scripts, "admission has checked this");
     }
 
     private static int endOfKeys(Call call) {

@@ -9,24 +9,25 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.SlowLog;
+import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Cluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The slow log, the time, the role in replication, and the answer to a flush of functions. */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
-    private final Executor executor;
+    private final @Nullable Cluster cluster;
     private final SlowLog slowLog;
 
-    public ServerCommands(Executor executor) {
-        this.executor = executor;
-        this.slowLog = executor.slowLog();
+    public ServerCommands(SlowLog slowLog, @Nullable Cluster cluster) {
+        this.cluster = cluster;
+        this.slowLog = slowLog;
     }
 
     public static void declare(CommandTable table, Receiver<ServerCommands> self) {
@@ -93,7 +94,7 @@ public final class ServerCommands {
     }
 
     private void role(Call call) {
-        Replication.of(executor).writeRole(call.reply());
+        Replication.of(cluster).writeRole(call.reply());
     }
 
     /** Replies with the time by which keys expire, which has a resolution of a millisecond. */
@@ -107,7 +108,7 @@ public final class ServerCommands {
     private void waitForReplicas(Call call) {
         call.integer(1);
         ClientCommands.timeoutMillis(call, 2);
-        call.reply().integer(Replication.guaranteedReplicas(executor));
+        call.reply().integer(Replication.guaranteedReplicas(cluster));
     }
 
     private static void flushFunctions(Call call) {

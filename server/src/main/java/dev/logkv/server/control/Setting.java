@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param names the name, followed by its aliases
  * @param setter throws {@link IllegalArgumentException} with the reason if it refuses a value
  */
-record Setting(List<String> names, Supplier<String> getter, Consumer<String> setter) {
+public record Setting(List<String> names, Supplier<String> getter, Consumer<String> setter) {
     private static final Pattern MEMORY = Pattern.compile("(?i)(\\d{1,19})(?:([kmg])(b?)|b?)");
 
     /** Returns a setting that accepts only the value that it has. */

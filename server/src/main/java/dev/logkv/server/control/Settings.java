@@ -1,20 +1,19 @@
 package dev.logkv.server.control;
 
 import dev.logkv.Durability;
-import dev.logkv.server.executor.Clients;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.NotificationClasses;
-import dev.logkv.server.executor.PubSub;
-import dev.logkv.server.executor.SlowLog;
-import dev.logkv.server.executor.TrackingTable;
+import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.node.NotificationClasses;
+import dev.logkv.server.node.PubSub;
+import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.node.TrackingTable;
 import dev.logkv.server.type.stream.StreamNodeLimits;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** The table of all parameters of {@code CONFIG}. Changes last until the server stops. */
-final class Settings {
+public final class Settings {
     /** The only parameter that a cluster replicates and stores. */
     static final String NOTIFICATIONS = "notify-keyspace-events";
 
@@ -26,11 +25,17 @@ final class Settings {
 
     private Settings() {}
 
-    static List<Setting> of(Executor executor, Node node, StreamNodeLimits nodeLimits) {
+    public static List<Setting> of(
+            Clients clients,
+            SlowLog slowLog,
+            TrackingTable tracked,
+            PubSub pubSub,
+            Deployment deployment,
+            StreamNodeLimits nodeLimits) {
         return Stream.of(
-                        adjustable(executor),
+                        adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
-                        fixed(node, executor.cluster() != null),
+                        fixed(deployment),
                         encodingThresholds())
                 .flatMap(List::stream)
                 .toList();
@@ -46,13 +51,11 @@ final class Settings {
         return classes;
     }
 
-    private static List<Setting> adjustable(Executor executor) {
-        Clients clients = executor.clients();
-        SlowLog slowLog = executor.slowLog();
-        TrackingTable tracked = executor.tracking().table();
-        int bulkBytesMax = executor.limits().bulkBytesMax();
+    private static List<Setting> adjustable(
+            Clients clients, SlowLog slowLog, TrackingTable tracked, PubSub pubSub) {
+        int bulkBytesMax = clients.limits().bulkBytesMax();
         return List.of(
-                notifications(executor.pubSub()),
+                notifications(pubSub),
                 Setting.integer(
                         "slowlog-log-slower-than",
                         -1,
@@ -74,7 +77,7 @@ final class Settings {
                 Setting.integer(
                         "maxclients",
                         1,
-                        executor.limits().clientsMax(), // more may exhaust the file descriptors
+                        clients.limits().clientsMax(), // more may exhaust the file descriptors
                         clients::countMax,
                         clients::setCountMax),
                 Setting.integer(
@@ -114,30 +117,38 @@ final class Settings {
                 text -> pubSub.setNotifications(parseNotifications(text)));
     }
 
-    private static List<Setting> fixed(Node node, boolean isCluster) {
+    private static List<Setting> fixed(Deployment deployment) {
         return List.of(
                 Setting.fixed(
                         "databases",
-                        () -> Integer.toString(isCluster ? 1 : Keyspace.DATABASES),
+                        () ->
+                                Integer.toString(
+                                        deployment.cluster() != null ? 1 : Keyspace.DATABASES),
                         IMMUTABLE),
-                Setting.fixed("cluster-enabled", () -> isCluster ? "yes" : "no", IMMUTABLE),
+                Setting.fixed(
+                        "cluster-enabled",
+                        () -> deployment.cluster() != null ? "yes" : "no",
+                        IMMUTABLE),
                 Setting.fixed(
                         "cluster-require-full-coverage", () -> "no", "shards fail independently"),
                 Setting.fixed(
-                        "port", () -> Integer.toString(node.address().get().getPort()), IMMUTABLE),
+                        "port",
+                        () -> Integer.toString(deployment.address().get().getPort()),
+                        IMMUTABLE),
                 Setting.fixed(
                         "bind",
-                        () -> node.address().get().getAddress().getHostAddress(),
+                        () -> deployment.address().get().getAddress().getHostAddress(),
                         IMMUTABLE),
                 Setting.fixed(
                         "appendonly", () -> "yes", "the write-ahead log cannot be turned off"),
                 Setting.fixed(
                         "appendfsync",
                         () ->
-                                isCluster || node.durability() == Durability.SYNC
+                                deployment.cluster() != null
+                                                || deployment.durability() == Durability.SYNC
                                         ? "always"
                                         : "everysec",
-                        isCluster
+                        deployment.cluster() != null
                                 ? "a cluster fsyncs every write"
                                 : "it is chosen at startup, with --sync"),
                 Setting.fixed("save", () -> "", "there are no RDB snapshots; use logkv backup"),

@@ -5,14 +5,17 @@ import static dev.logkv.server.command.Flag.NETWORK_ONLY;
 
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Tracker;
-import dev.logkv.server.executor.Tracker.Mode;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Tracker;
+import dev.logkv.server.connection.Tracker.Mode;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
@@ -31,10 +34,12 @@ public final class TrackingCommands {
     private static final String SWITCH =
             " before disabling tracking for this client, and then re-enabling it with a different mode.";
 
-    private final Executor executor;
+    private final Clients clients;
+    private final Tracking tracking;
 
-    public TrackingCommands(Executor executor) {
-        this.executor = executor;
+    public TrackingCommands(Clients clients, Tracking tracking) {
+        this.clients = clients;
+        this.tracking = tracking;
     }
 
     public static void declare(CommandTable table, Receiver<TrackingCommands> self) {
@@ -53,7 +58,7 @@ public final class TrackingCommands {
         group.connection("client|getredir", 2, "")
                 .noKeys()
                 .ordinary()
-                .runs(call -> call.reply().integer(Client.of(call).redirect()));
+                .runs(call -> call.reply().integer(Client.of(call).session().redirect()));
         group.connection("client|trackinginfo", 2, "")
                 .noKeys()
                 .ordinary()
@@ -61,7 +66,7 @@ public final class TrackingCommands {
     }
 
     private void tracking(Call call) {
-        call.reserve((long) call.count() * Client.REGISTRATION_BYTES);
+        call.reserve((long) call.count() * Caller.REGISTRATION_BYTES);
         long redirect = Tracker.NO_REDIRECT;
         var prefixes = new ArrayList<String>();
         var modes = EnumSet.noneOf(Mode.class);
@@ -76,7 +81,7 @@ public final class TrackingCommands {
             }
         }
         Client client = Client.of(call);
-        Tracker previous = client.tracker();
+        Tracker previous = client.session().tracker();
         Tracker next = null;
         if (ClientCommands.choice(call, 2, "ON", "OFF")) {
             if (!modes.contains(Mode.BCAST) && !prefixes.isEmpty()) {
@@ -94,8 +99,8 @@ public final class TrackingCommands {
                             redirect,
                             noLoop);
         }
-        executor.dispatcher().onUndo(() -> executor.tracking().set(client, previous));
-        executor.tracking().set(client, next);
+        Execution.of(call).onUndo(() -> tracking.set(client, previous));
+        tracking.set(client, next);
         call.reply().ok();
     }
 
@@ -104,12 +109,12 @@ public final class TrackingCommands {
             throw new CommandException("ERR A client can only redirect to a single other client");
         }
         long id = call.integer(index);
-        Client target = executor.clients().find(id);
+        Client target = clients.find(id);
         if (target == null) {
             throw new CommandException("ERR The client ID you want redirect to does not exist");
         }
-        User user = Objects.requireNonNull(Client.of(call).user());
-        if (!user.isUnrestricted() && !user.equals(target.user())) {
+        User user = Objects.requireNonNull(Client.of(call).session().user());
+        if (!user.isUnrestricted() && !user.equals(target.session().user())) {
             throw new CommandException(
                     "NOPERM this user can only redirect to one of its own connections");
         }
@@ -174,7 +179,7 @@ public final class TrackingCommands {
     }
 
     private static void caching(Call call) {
-        Tracker tracker = Client.of(call).tracker();
+        Tracker tracker = Client.of(call).session().tracker();
         if (tracker == null) {
             throw new CommandException(
                     "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled");
@@ -193,7 +198,7 @@ public final class TrackingCommands {
     }
 
     private static void describe(Call call) {
-        Tracker tracker = Client.of(call).tracker();
+        Tracker tracker = Client.of(call).session().tracker();
         List<String> flags = tracker == null ? List.of("off") : flags(tracker);
         List<String> prefixes = tracker == null ? List.of() : tracker.prefixes();
         ReplyBuffer reply = call.reply();
@@ -202,7 +207,7 @@ public final class TrackingCommands {
         reply.set(flags.size());
         flags.forEach(reply::bulk);
         reply.bulk("redirect");
-        reply.integer(Client.of(call).redirect());
+        reply.integer(Client.of(call).session().redirect());
         reply.bulk("prefixes");
         reply.array(prefixes.size());
         prefixes.forEach(reply::bulk);

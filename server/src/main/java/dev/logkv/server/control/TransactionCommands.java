@@ -8,29 +8,25 @@ import static dev.logkv.server.command.Flag.WATCHES;
 import static dev.logkv.server.command.Permission.ANY;
 
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
-import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.executor.Acl;
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Transaction;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
 
 /** The commands of transactions. A transaction runs as one command, and so commits atomically. */
 public final class TransactionCommands {
-    private final Executor executor;
+    private TransactionCommands() {}
 
-    public TransactionCommands(Executor executor) {
-        this.executor = executor;
-    }
-
-    public static void declare(CommandTable table, Receiver<TransactionCommands> self) {
+    public static void declare(CommandTable table) {
         Rows group = table.group(Group.TRANSACTIONS);
         group.connection("multi", 1, "")
                 .noKeys()
@@ -41,36 +37,36 @@ public final class TransactionCommands {
                 .noKeys()
                 .ordinary(NOT_QUEUED, RUNS_TRANSACTION)
                 .routed(Route.CURRENT_LANE)
-                .runs(self, TransactionCommands::exec);
+                .runs(TransactionCommands::exec);
         group.connection("discard", 1, "")
                 .noKeys()
                 .ordinary(FAST, NOT_QUEUED)
                 .routed(Route.CURRENT_LANE)
-                .runs(self, TransactionCommands::discard);
+                .runs(TransactionCommands::discard);
         group.connection("watch", -2, "key [key ...]")
                 .keys(KeyPositions.ALL, ANY)
                 .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, WATCHES)
                 .routed(Route.CURRENT_LANE)
-                .runs(self, TransactionCommands::watch);
+                .runs(TransactionCommands::watch);
         group.connection("unwatch", 1, "")
                 .noKeys()
                 .ordinary(FAST)
                 .routed(Route.CURRENT_LANE)
-                .runs(self, TransactionCommands::unwatch);
+                .runs(TransactionCommands::unwatch);
     }
 
     private static void multi(Call call) {
         Client client = Client.of(call);
-        if (client.transaction() != null) {
+        if (client.session().transaction() != null) {
             throw new CommandException("ERR MULTI calls can not be nested");
         }
-        client.setTransaction(new Transaction());
+        client.session().beginTransaction();
         call.reply().ok();
     }
 
-    private void exec(Call call) {
+    private static void exec(Call call) {
         Client client = Client.of(call);
-        boolean dirty = executor.watches().isDirty(client, call.now());
+        boolean dirty = client.session().watched().isDirty(call.now());
         Transaction transaction = end(client, "EXEC");
         if (transaction.hasFailed()) {
             throw new CommandException(
@@ -80,57 +76,52 @@ public final class TransactionCommands {
             call.reply().nilArray();
             return;
         }
-        executor.dispatcher().onUndo(client.saveSession());
+        Execution.of(call).onUndo(client.session().save());
         call.reply().array(transaction.queue().size());
         try {
             for (Transaction.Queued queued : transaction.queue()) {
-                executor.dispatcher()
+                Execution.of(call)
                         .runNested(
-                                client,
-                                queued.command(),
-                                queued.request(),
-                                call.reply(),
-                                Acl.Origin.EXEC);
+                                queued.command(), queued.request(), call.reply(), Acl.Origin.EXEC);
             }
         } catch (CommandException e) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + e.reply());
         }
     }
 
-    private void discard(Call call) {
+    private static void discard(Call call) {
         end(Client.of(call), "DISCARD");
         call.reply().ok();
     }
 
-    private Transaction end(Client client, String command) {
-        Transaction transaction = client.transaction();
+    private static Transaction end(Client client, String command) {
+        Transaction transaction = client.session().transaction();
         if (transaction == null) {
             throw new CommandException("ERR " + command + " without MULTI");
         }
-        client.setTransaction(null);
-        executor.watches().unwatch(client);
+        client.session().endTransaction();
         return transaction;
     }
 
-    private void watch(Call call) {
+    private static void watch(Call call) {
         Client client = Client.of(call);
-        if (client.transaction() != null) {
+        if (client.session().transaction() != null) {
             throw new CommandException("ERR WATCH inside MULTI is not allowed");
         }
-        call.reserve((long) call.count() * Client.REGISTRATION_BYTES);
+        call.reserve((long) call.count() * Caller.REGISTRATION_BYTES);
         for (byte[] name : call.arguments(1)) {
             Item item = call.database().item(name);
             Key key = item.key();
             boolean exists = item.exists();
             long deadline = item.deadline();
             // Deferred, so that the lookup's deletion of an expired key does not count as a change.
-            call.defer(() -> executor.watches().watch(client, key, exists, deadline));
+            call.defer(() -> Execution.of(call).watch(key, exists, deadline));
         }
         call.reply().ok();
     }
 
-    private void unwatch(Call call) {
-        executor.watches().unwatch(Client.of(call));
+    private static void unwatch(Call call) {
+        Client.of(call).session().watched().clear();
         call.reply().ok();
     }
 }

@@ -2,7 +2,8 @@ package dev.logkv.server.http;
 
 import dev.logkv.server.acl.User;
 import dev.logkv.server.acl.Users;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.Text;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -24,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  * and known names are accepted.
  *
  * @param hostNames the known names, in lower case
- * @param executor has the users and the commands
  */
-public record Access(Set<String> hostNames, Executor executor) {
+public record Access(Set<String> hostNames, Acl acl, CommandTable commands) {
     private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
 
     /** Returns the answer to a request that is refused, or null if it may proceed. */
@@ -86,12 +86,12 @@ public record Access(Set<String> hostNames, Executor executor) {
 
     private boolean mayRun(User user, String command) {
         byte[][] request = Stream.of(command.split(" ")).map(Text::bytes).toArray(byte[][]::new);
-        return user.check(executor.commands().find(request), request) == null;
+        return user.check(commands.find(request), request) == null;
     }
 
     /** Returns the user of an Authorization header, or null if it does not authenticate one. */
     private @Nullable User userOf(String authorization) {
-        Users users = executor.acl().users();
+        Users users = acl.users();
         String[] words = authorization.split(" +", 2);
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
             return users.authenticate(DEFAULT_USER, Text.bytes(words[1])); // the bytes as sent
@@ -104,7 +104,7 @@ public record Access(Set<String> hostNames, Executor executor) {
             return users.anonymous();
         }
         // Without a file there is only one user, so its name does not matter.
-        boolean isNamed = executor.acl().hasFile() && !pair[0].isEmpty();
+        boolean isNamed = acl.hasFile() && !pair[0].isEmpty();
         return users.authenticate(
                 isNamed ? Text.bytes(pair[0]) : DEFAULT_USER, Text.bytes(pair[1]));
     }

@@ -1,12 +1,11 @@
 package dev.logkv.server.http;
 
-import dev.logkv.LogKV;
-import dev.logkv.server.control.Node;
-import dev.logkv.server.control.Stores;
-import dev.logkv.server.executor.Executor;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
+import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.spi.Cluster;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
@@ -20,9 +19,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP server. It has its own event loop, so it answers while the executor's is stuck. */
+/** The HTTP server. It has its own event loop, so it answers while the commands' is stuck. */
 public final class HttpPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpPort.class.getName());
 
@@ -32,8 +32,7 @@ public final class HttpPort implements AutoCloseable {
     /** Has room for the longest password in Base64. */
     private static final int HEADER_BYTES_MAX = 32 << 10;
 
-    private final @Nullable LogKV store;
-    private final Executor executor;
+    private final Supplier<Metrics> metricsFactory;
     private final Access access;
     private final Health health;
     private final StatusPage status;
@@ -48,7 +47,7 @@ public final class HttpPort implements AutoCloseable {
     private volatile @Nullable Metrics metrics;
 
     /**
-     * Binds an address. The executor must not have been started.
+     * Binds an address. The lanes must not have been started.
      *
      * @throws UncheckedIOException if that fails
      */
@@ -56,18 +55,19 @@ public final class HttpPort implements AutoCloseable {
             InetSocketAddress address,
             @Nullable Tls tls,
             Access access,
-            Node node,
-            Executor executor) {
-        this.store = node.store();
-        this.executor = executor;
+            Deployment deployment,
+            Statistics statistics,
+            SlowLog slowLog) {
         this.access = access;
-        Cluster cluster = executor.cluster();
+        Cluster cluster = deployment.cluster();
+        metricsFactory =
+                () -> new Metrics(deployment.stores(), access.commands(), statistics, cluster);
         health =
                 new Health(
-                        () -> Stores.of(store, executor),
+                        deployment.stores()::all,
                         () -> cluster == null ? null : cluster.topology(),
                         System::nanoTime);
-        status = new StatusPage(node, executor, health);
+        status = new StatusPage(deployment, statistics, slowLog, health);
         pages =
                 Map.of(
                         "/",
@@ -88,13 +88,13 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
-    /** Starts to answer requests, and to watch the event loop of the started executor. */
-    public void start(ScheduledExecutorService executorLoop) {
+    /** Starts to answer requests, and to watch the event loop that runs the commands. */
+    public void start(ScheduledExecutorService commandLoop) {
         health.beat();
         var _ =
-                executorLoop.scheduleWithFixedDelay(
+                commandLoop.scheduleWithFixedDelay(
                         health::beat, 0, Health.BEAT_SECONDS, TimeUnit.SECONDS);
-        status.start(loop, executorLoop);
+        status.start(loop, commandLoop);
         listener.startAccepting();
     }
 
@@ -148,7 +148,7 @@ public final class HttpPort implements AutoCloseable {
     private Page scrape() {
         Metrics current = metrics;
         if (current == null) {
-            current = new Metrics(store, executor);
+            current = metricsFactory.get();
             metrics = current;
         }
         return current.scrape();

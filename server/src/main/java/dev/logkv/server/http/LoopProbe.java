@@ -1,12 +1,12 @@
 package dev.logkv.server.http;
 
-import dev.logkv.server.executor.SlowLog;
+import dev.logkv.server.node.SlowLog;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A periodic task on the executor's event loop. It measures how late it runs, which includes pauses
+ * A periodic task on the commands' event loop. It measures how late it runs, which includes pauses
  * of the whole JVM, and copies the slow log, which only that thread may read. Thread-safe.
  */
 final class LoopProbe {

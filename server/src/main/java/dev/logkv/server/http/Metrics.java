@@ -2,10 +2,11 @@ package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
 import dev.logkv.server.command.Command;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Statistics;
-import dev.logkv.server.executor.Statistics.CommandCounter;
-import dev.logkv.server.executor.Statistics.Counter;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -35,13 +36,19 @@ final class Metrics implements AutoCloseable {
     private final Set<String> registered = new HashSet<>();
     private final @Nullable StoreMetrics storeMetrics;
     private final @Nullable ClusterMetrics clusterMetrics;
-    private final Executor executor;
+    private final Stores stores;
+    private final CommandTable commands;
     private final Statistics statistics;
 
-    Metrics(@Nullable LogKV store, Executor executor) {
-        this.executor = executor;
-        statistics = executor.statistics();
-        Cluster cluster = executor.cluster();
+    Metrics(
+            Stores stores,
+            CommandTable commands,
+            Statistics statistics,
+            @Nullable Cluster cluster) {
+        this.stores = stores;
+        this.commands = commands;
+        this.statistics = statistics;
+        LogKV store = stores.standalone();
         storeMetrics = store == null ? null : new StoreMetrics(registry, store, Tags.empty());
         clusterMetrics = cluster == null ? null : new ClusterMetrics(registry, cluster);
         collections.bindTo(registry);
@@ -67,10 +74,10 @@ final class Metrics implements AutoCloseable {
 
     Page scrape() {
         if (clusterMetrics != null) {
-            clusterMetrics.update(executor.replicas());
+            clusterMetrics.update(stores.replicas());
         }
         // Series of commands and errors appear on first use; most of them would always be zero.
-        for (Command command : executor.commands().all()) {
+        for (Command command : commands.all()) {
             if (isUsed(command) && registered.add("command " + command.name())) {
                 register(command);
             }

@@ -2,11 +2,11 @@ package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
-import dev.logkv.server.control.Stores;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Statistics;
-import dev.logkv.server.executor.Statistics.Counter;
-import dev.logkv.server.executor.Statistics.Gauge;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.measure.Statistics.Gauge;
+import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
@@ -27,23 +27,22 @@ import org.jspecify.annotations.Nullable;
  */
 record Reading(Statistics statistics, List<Stats> stores, @Nullable Topology topology) {
 
-    static Reading of(@Nullable LogKV store, Executor executor) {
-        Cluster cluster = executor.cluster();
+    static Reading of(Deployment deployment, Statistics statistics) {
+        Cluster cluster = deployment.cluster();
         return new Reading(
-                executor.statistics(),
-                ofEachStore(store, executor, LogKV::stats),
+                statistics,
+                ofEachStore(deployment.stores(), LogKV::stats),
                 cluster == null ? null : cluster.topology());
     }
 
     /** Applies a function to the stores, except those of replicas that have just been closed. */
-    static <T> List<T> ofEachStore(
-            @Nullable LogKV standalone, Executor executor, Function<LogKV, T> function) {
+    static <T> List<T> ofEachStore(Stores stores, Function<LogKV, T> function) {
         var results = new ArrayList<T>();
-        for (LogKV store : Stores.of(standalone, executor)) {
+        for (LogKV store : stores.all()) {
             try {
                 results.add(function.apply(store));
             } catch (IllegalStateException closed) {
-                if (standalone != null) {
+                if (stores.standalone() != null) {
                     throw closed;
                 }
             }

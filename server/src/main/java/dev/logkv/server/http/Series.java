@@ -1,6 +1,6 @@
 package dev.logkv.server.http;
 
-import dev.logkv.server.executor.Histogram;
+import dev.logkv.server.measure.Histogram;
 import java.util.function.ToDoubleFunction;
 
 /**

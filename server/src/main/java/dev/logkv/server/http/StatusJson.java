@@ -1,8 +1,8 @@
 package dev.logkv.server.http;
 
 import dev.logkv.server.control.CompactionStatus;
-import dev.logkv.server.control.Stores;
-import dev.logkv.server.executor.SlowLog;
+import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;

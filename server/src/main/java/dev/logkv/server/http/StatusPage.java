@@ -3,11 +3,12 @@ package dev.logkv.server.http;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.InfoCommand;
-import dev.logkv.server.control.Node;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Latencies;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.Latencies;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -25,13 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The data of the status page: samples the server into a {@link History}, and answers {@code
- * /status.json}. Both run on the HTTP thread, and never wait for the executor's event loop.
+ * /status.json}. Both run on the HTTP thread, and never wait for the commands' event loop.
  */
 final class StatusPage {
     private static final System.Logger LOG = System.getLogger(StatusPage.class.getName());
 
-    private final Node node;
-    private final Executor executor;
+    private final Deployment deployment;
+    private final Statistics statistics;
+    private final SlowLog slowLog;
     private final Health health;
     private final Latencies latencies;
     private final History history = new History();
@@ -39,17 +41,18 @@ final class StatusPage {
     private volatile @Nullable LoopProbe probe;
     private boolean isSamplingFailing;
 
-    StatusPage(Node node, Executor executor, Health health) {
-        this.node = node;
-        this.executor = executor;
+    StatusPage(Deployment deployment, Statistics statistics, SlowLog slowLog, Health health) {
+        this.deployment = deployment;
+        this.statistics = statistics;
+        this.slowLog = slowLog;
         this.health = health;
-        latencies = executor.measureLatencies();
+        latencies = statistics.measureLatencies();
     }
 
-    void start(ScheduledExecutorService httpLoop, ScheduledExecutorService executorLoop) {
-        probe = new LoopProbe(executor.slowLog(), System::nanoTime);
+    void start(ScheduledExecutorService httpLoop, ScheduledExecutorService commandLoop) {
+        probe = new LoopProbe(slowLog, System::nanoTime);
         var _ =
-                executorLoop.scheduleWithFixedDelay(
+                commandLoop.scheduleWithFixedDelay(
                         probe()::visit, 0, LoopProbe.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         var _ =
                 httpLoop.scheduleWithFixedDelay(
@@ -77,7 +80,7 @@ final class StatusPage {
 
     private void sample() {
         try {
-            Map<Quantity, Double> values = Reading.of(node.store(), executor).quantities();
+            Map<Quantity, Double> values = Reading.of(deployment, statistics).quantities();
             values.put(Quantity.LOOP_DELAY_SECONDS, probe().takeDelayNanos() / 1e9);
             history.add(
                     new Interval(
@@ -97,11 +100,11 @@ final class StatusPage {
     }
 
     private Status status(History.Range range) {
-        Reading reading = Reading.of(node.store(), executor);
+        Reading reading = Reading.of(deployment, statistics);
         Topology topology = reading.topology();
         var problems = new ArrayList<>(health.examine().all());
         long headroomBytes =
-                Reading.ofEachStore(node.store(), executor, LogKV::headroomBytes).stream()
+                Reading.ofEachStore(deployment.stores(), LogKV::headroomBytes).stream()
                         .min(Long::compare)
                         .orElse(Long.MAX_VALUE);
         Interval minute = history.recent().orElse(null);
@@ -115,9 +118,9 @@ final class StatusPage {
         var server =
                 new Status.Server(
                         InfoCommand.version(),
-                        NetUtil.toSocketAddressString(node.address().get()),
+                        NetUtil.toSocketAddressString(deployment.address().get()),
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
-                        node.durability() == Durability.SYNC,
+                        deployment.durability() == Durability.SYNC,
                         countKeys(problems),
                         headroomBytes);
         return new Status(
@@ -129,13 +132,13 @@ final class StatusPage {
                 range,
                 history.points(range),
                 probe().slowCommands(),
-                node.compactions().status());
+                deployment.compactions().status());
     }
 
     /** Returns the number of keys in the stores. If it is unreadable, adds why and returns -1. */
     private long countKeys(List<String> problems) {
         try {
-            return Reading.ofEachStore(node.store(), executor, StatusPage::keysOf).stream()
+            return Reading.ofEachStore(deployment.stores(), StatusPage::keysOf).stream()
                     .mapToLong(Long::longValue)
                     .sum();
         } catch (LogKVException e) {

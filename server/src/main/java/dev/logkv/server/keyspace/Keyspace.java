@@ -119,7 +119,7 @@ public final class Keyspace {
         events.add(new KeyEvent.Replaced(second));
     }
 
-    /** Returns the events so far, in order. The executor removes them as it handles them. */
+    /** Returns the events so far, in order. The lane removes them as it handles them. */
     public List<KeyEvent> events() {
         return events;
     }

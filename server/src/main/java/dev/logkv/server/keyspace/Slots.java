@@ -2,6 +2,10 @@ package dev.logkv.server.keyspace;
 
 /** The hash slots of Redis Cluster: CRC-16/XMODEM of a key's name or of its hash tag. */
 public final class Slots {
+
+    /** Stands for the slot of a request that was not routed by a key. */
+    public static final int NONE = -1;
+
     static final int BITS = 14;
 
     private static final int POLYNOMIAL = 0x1021;

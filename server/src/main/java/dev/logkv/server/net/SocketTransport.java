@@ -1,8 +1,7 @@
 package dev.logkv.server.net;
 
-import dev.logkv.server.executor.Client;
-import dev.logkv.server.executor.Executor;
-import dev.logkv.server.executor.Transport;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -17,6 +16,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private static final int REFUSED_CONNECTIONS_MAX = 64;
 
     private final SocketChannel channel;
-    private final Executor executor;
+    private final Function<Transport, Client> connector;
     private @Nullable Client client;
     private @Nullable ByteBuf piece;
     private int piecesInFlight;
@@ -50,28 +51,37 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private boolean inputEnded;
     private boolean hasRead;
 
-    private SocketTransport(SocketChannel channel, Executor executor) {
+    private SocketTransport(SocketChannel channel, Function<Transport, Client> connector) {
         this.channel = channel;
-        this.executor = executor;
+        this.connector = connector;
     }
 
-    /** Binds an address for the clients of an executor, which runs on the given loop. */
+    /**
+     * Binds an address.
+     *
+     * @param clientsMax returns the current limit for connections
+     * @param connector registers a connection, on the given loop
+     */
     public static Listener listen(
-            EventLoop loop, InetSocketAddress address, @Nullable Tls tls, Executor executor) {
+            EventLoop loop,
+            InetSocketAddress address,
+            @Nullable Tls tls,
+            LongSupplier clientsMax,
+            Function<Transport, Client> connector) {
         return new Listener(
                 loop,
                 address,
                 tls,
-                () -> executor.clients().countMax() + REFUSED_CONNECTIONS_MAX,
+                () -> clientsMax.getAsLong() + REFUSED_CONNECTIONS_MAX,
                 channel -> {
                     channel.config().setAllowHalfClosure(true);
-                    channel.pipeline().addLast(new SocketTransport(channel, executor));
+                    channel.pipeline().addLast(new SocketTransport(channel, connector));
                 });
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        client = executor.connect(this);
+        client = connector.apply(this);
     }
 
     @Override

@@ -123,6 +123,10 @@ public final class RequestParser {
         }
         byte[][] request = arguments;
         endRequest();
+        if (position == chunk.length) {
+            chunk = EMPTY; // or it would count in addition to the request
+            position = 0;
+        }
         return request;
     }
 

@@ -3,7 +3,7 @@ package dev.logkv.server.spi;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The server's only write path. All methods are called on the executor's thread. */
+/** The server's only write path. All methods are called on the event loop. */
 public interface Committer {
 
     /** Returns the limit for {@link Effects#bytes}. */

@@ -16,6 +16,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Fills the disk of a server. The disk is simulated, unless {@code logkv.smallDisk} names the root
  * of an empty file system of 32 MiB.
  */
+@Tag("slow")
 class DiskFullTest extends StoreFailureSuite {
     private static final String SMALL_DISK = System.getProperty("logkv.smallDisk");
     private static final long DISK_BYTES = Effort.of(8, 32) << 20;

@@ -3,8 +3,8 @@ package dev.logkv.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import dev.logkv.server.executor.Histogram;
 import dev.logkv.server.http.History.Range;
+import dev.logkv.server.measure.Histogram;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

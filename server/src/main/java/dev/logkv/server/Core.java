@@ -1,0 +1,106 @@
+package dev.logkv.server;
+
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Transport;
+import dev.logkv.server.lane.Backend;
+import dev.logkv.server.node.Node;
+import dev.logkv.server.node.Stores;
+import dev.logkv.server.routing.Admission;
+import dev.logkv.server.routing.ClusterObserver;
+import dev.logkv.server.routing.Lanes;
+import dev.logkv.server.script.ScriptRules;
+import dev.logkv.server.script.Scripts;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Interpreter;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Wires a server without its ports: the shared state, the lanes, admission and the commands. */
+final class Core {
+    private final Node node;
+    private final Stores stores;
+    private final Lanes lanes;
+    private final CommandTable commands = new CommandTable();
+    private final @Nullable Scripts scripts;
+    private final Admission admission;
+    private final ClusterObserver observer;
+
+    /**
+     * Opens the keyspace, without writing to it. The caller then fills the {@linkplain #commands
+     * command table} and calls {@link #start}. These steps may run on any one thread.
+     *
+     * @param backend that of the home lane
+     * @param interpreter null to disable scripts. The caller closes it after the end
+     * @throws IllegalStateException if the store's reserved buckets hold other data
+     */
+    Core(Node node, Backend backend, @Nullable Interpreter interpreter) {
+        this.node = node;
+        int commandBytesMax = node.limits().commandBytesMax();
+        stores = new Stores(backend.store());
+        lanes = new Lanes(node, backend);
+        observer = new ClusterObserver(node.loop(), lanes, stores, commandBytesMax);
+        admission =
+                new Admission(
+                        commands,
+                        node.acl(),
+                        node.pause(),
+                        node.statistics(),
+                        node.failures(),
+                        lanes,
+                        interpreter != null);
+        scripts =
+                interpreter == null
+                        ? null
+                        : new Scripts(
+                                interpreter,
+                                new ScriptRules(commands, node.cluster()),
+                                node.pubSub(),
+                                node.statistics(),
+                                node.failures(),
+                                commandBytesMax);
+    }
+
+    Node node() {
+        return node;
+    }
+
+    Stores stores() {
+        return stores;
+    }
+
+    CommandTable commands() {
+        return commands;
+    }
+
+    /** Returns null if scripts are disabled. */
+    @Nullable Scripts scripts() {
+        return scripts;
+    }
+
+    /** Starts the lanes, and then the cluster. */
+    void start() {
+        node.statistics().start(commands);
+        lanes.start();
+        Cluster cluster = node.cluster();
+        if (cluster != null) {
+            cluster.start(observer);
+        }
+    }
+
+    /** Registers a connection, on the event loop; see {@link Clients#connect}. */
+    Client connect(Transport transport) {
+        return node.clients().connect(transport, node.acl().initialUser(transport), admission);
+    }
+
+    /** See {@link Lanes#stop}. */
+    CompletableFuture<@Nullable Void> stop() {
+        return lanes.stop();
+    }
+
+    /** Completes when the cluster has removed this node; fails if the node cannot continue. */
+    CompletableFuture<@Nullable Void> ended() {
+        return observer.ended();
+    }
+}

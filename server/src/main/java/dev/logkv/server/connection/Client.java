@@ -1,0 +1,303 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Call;
+import dev.logkv.server.connection.ClientState.Plain;
+import dev.logkv.server.connection.ClientState.Queued;
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection: its {@linkplain ClientState state}, the lane that owns it, and the way from its
+ * input to a lane. The transport reports to it. Commands change its {@link ClientSession}.
+ */
+public final class Client {
+
+    /** A client may be held up once it has left this much output unread. */
+    private static final long BACKLOG_BYTES = 256 << 10;
+
+    private final long id;
+    private final long connectedMillis;
+    private final Transport transport;
+    private final ClientSession session;
+    private final ClientInput input;
+    private final ClientOutput output;
+    private final Clients clients;
+    private final Intake intake;
+
+    private ClientState state = Plain.IDLE;
+    private @Nullable Owner owner;
+
+    /** The number of reasons for which the owner keeps it; see {@link #pin}. */
+    private int pins;
+
+    private long activeMillis;
+
+    Client(long id, Transport transport, @Nullable User user, Clients clients, Intake intake) {
+        this.id = id;
+        this.transport = transport;
+        this.clients = clients;
+        this.intake = intake;
+        session = new ClientSession(user);
+        input = new ClientInput(transport, clients.bulkBytesMax());
+        output = new ClientOutput(transport);
+        connectedMillis = clients.millis();
+        activeMillis = connectedMillis;
+    }
+
+    /** Returns the client that sent a command. */
+    public static Client of(Call call) {
+        return ((ClientCaller) call.caller()).client();
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public Transport transport() {
+        return transport;
+    }
+
+    public ClientSession session() {
+        return session;
+    }
+
+    public ClientInput input() {
+        return input;
+    }
+
+    public ClientOutput output() {
+        return output;
+    }
+
+    public ClientState state() {
+        return state;
+    }
+
+    public boolean isWaiting() {
+        return state instanceof Waiting;
+    }
+
+    public boolean isRunning() {
+        return state == Plain.RUNNING;
+    }
+
+    public boolean hasEnded() {
+        return state == Plain.ENDED;
+    }
+
+    /** Returns when it connected, in epoch milliseconds. */
+    public long connectedMillis() {
+        return connectedMillis;
+    }
+
+    /** Returns when it last sent input or read output, in epoch milliseconds. */
+    public long activeMillis() {
+        return activeMillis;
+    }
+
+    /** Returns the heap memory that its input occupies, in any form. */
+    public long retainedBytes() {
+        return input.retainedBytes()
+                + session.retainedBytes()
+                + (state instanceof Waiting waiting ? waiting.bytes() : 0);
+    }
+
+    // What the transport reports.
+
+    /** Receives input, and takes ownership of the array. */
+    public void received(byte[] bytes) {
+        clients.received(bytes.length);
+        if (!hasEnded()) {
+            activeMillis = clients.millis();
+            input.append(bytes);
+            clients.limitInput(this);
+            wake();
+        }
+    }
+
+    /** Learns that no more input will come. The requests that have arrived still run. */
+    public void inputEnded() {
+        input.end();
+        wake();
+    }
+
+    /** Learns that the transport has sent or discarded some output. */
+    public void sent(long bytes) {
+        boolean hadBacklog = hasBacklog();
+        clients.sent(this, bytes);
+        activeMillis = clients.millis();
+        if (hadBacklog) {
+            wake();
+        }
+    }
+
+    /** Learns that the connection is closed. */
+    public void closed() {
+        clients.remove(this);
+    }
+
+    // The way through the lanes.
+
+    /** Queues it in a lane if it may run and may have a request. A needless call is harmless. */
+    public void wake() {
+        if (input.hasEnded() && waitsFor(Reason.KEYS)) {
+            // The peer has probably gone, and an element that was popped for it would be lost.
+            disconnect(null);
+        }
+        if (state == Plain.IDLE && !hasBacklog()) {
+            Owner lane = owner != null ? owner : admit();
+            if (lane != null) {
+                lane.enqueue(this);
+            }
+        }
+        input.updateReading(!hasEnded() && !isWaiting() && !hasBacklog());
+    }
+
+    /** Admits the next request outside any lane, and returns its lane. */
+    private @Nullable Owner admit() {
+        Pending next = intake.admit(this, null);
+        if (next != null) {
+            input.hold(next);
+        }
+        clients.limitInput(this);
+        return next == null || hasEnded() ? null : next.lane();
+    }
+
+    /**
+     * Returns its next request during its turn in a lane. Returns null if it has none for that
+     * lane; one for another lane remains {@linkplain ClientInput#hasPending pending}.
+     */
+    public @Nullable Request nextRequest(Owner lane) {
+        Pending next = intake.admit(this, lane);
+        if (next != null && !lane.equals(next.lane())) {
+            input.hold(next);
+            return null;
+        }
+        return next == null ? null : next.request();
+    }
+
+    /** Keeps it in a lane until the matching {@link #unpin}. No other lane may own it. */
+    public void pin(Owner lane) {
+        assert owner == null || owner.equals(lane) : "two lanes own one client";
+        owner = lane;
+        pins++;
+    }
+
+    public void unpin() {
+        if (--pins == 0) {
+            owner = null;
+        }
+    }
+
+    boolean hasOwner() {
+        return owner != null;
+    }
+
+    public void beginQueueing(long nanos) {
+        assert state == Plain.IDLE : state;
+        state = new Queued(nanos);
+    }
+
+    public void beginTurn() {
+        assert state instanceof Queued : state;
+        state = Plain.RUNNING;
+        activeMillis = clients.millis();
+    }
+
+    public void beginLeaving() {
+        assert isRunning() : state;
+        state = Plain.LEAVING;
+    }
+
+    /** Makes it idle, unless it has begun a wait, was queued again or has ended meanwhile. */
+    public void endTurn() {
+        if (state == Plain.RUNNING || state == Plain.LEAVING) {
+            state = Plain.IDLE;
+        }
+    }
+
+    /** Makes its current request wait. If the client has ended, the wait is released at once. */
+    public void beginWait(Waiting waiting) {
+        if (hasEnded()) {
+            waiting.release().run();
+            return;
+        }
+        assert state == Plain.IDLE || isRunning() : state;
+        state = waiting;
+        clients.countWaiting(1);
+    }
+
+    /** Ends its wait, if it has one. The caller then replies or {@linkplain #wake wakes} it. */
+    public void endWait() {
+        if (state instanceof Waiting waiting) {
+            state = Plain.IDLE;
+            activeMillis = clients.millis();
+            clients.countWaiting(-1);
+            waiting.release().run();
+        }
+    }
+
+    /**
+     * Ends its wait for keys, with a reply after the current command. Returns whether it waited.
+     *
+     * @param error null for the reply of a timeout
+     */
+    public boolean interrupt(@Nullable String error) {
+        if (!waitsFor(Reason.KEYS)) {
+            return false;
+        }
+        endWait();
+        submit(
+                outbox -> {
+                    if (error == null) {
+                        outbox.reply(this, ReplyBuffer::nilArray);
+                    } else {
+                        outbox.error(this, error);
+                    }
+                    wake();
+                });
+        return true;
+    }
+
+    /** Runs a job before its next request, with the outbox that has its unsent replies. */
+    public void submit(Consumer<Outbox> job) {
+        (owner != null ? owner : intake.home()).submit(this, job);
+    }
+
+    /** Closes the connection after its unsent replies and a final error, if one is given. */
+    public void disconnect(@Nullable String error) {
+        end();
+        submit(
+                outbox -> {
+                    if (error != null) {
+                        outbox.error(this, error);
+                    }
+                    outbox.close(this);
+                });
+    }
+
+    /** Stops its requests, and releases what it holds. */
+    void end() {
+        endWait();
+        state = Plain.ENDED;
+        input.clear();
+        clients.resetSession(this);
+        clients.countInput(this);
+    }
+
+    private boolean waitsFor(Reason reason) {
+        return state instanceof Waiting waiting && waiting.reason() == reason;
+    }
+
+    /**
+     * Returns whether it must read its replies before it runs more requests. Some send a whole
+     * pipeline before they read, so it continues while its queued input is larger than its output.
+     */
+    private boolean hasBacklog() {
+        return output.unreadBytes() > BACKLOG_BYTES && output.unreadBytes() > input.queuedBytes();
+    }
+}

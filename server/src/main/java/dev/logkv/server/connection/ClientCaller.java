@@ -1,0 +1,28 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Caller;
+import dev.logkv.server.command.Command;
+
+/** The {@link Caller} of a command that a connection has sent. */
+public interface ClientCaller extends Caller {
+
+    Client client();
+
+    @Override
+    default int database() {
+        return client().session().database();
+    }
+
+    @Override
+    default boolean mayReadAllKeys(Command command, byte[][] request) {
+        User user = client().session().user();
+        return user != null && user.mayReadAllKeys(command, request);
+    }
+
+    @Override
+    default boolean maySeeBucket(byte[] bucket) {
+        User user = client().session().user();
+        return user != null && user.maySeeBucket(bucket);
+    }
+}

@@ -1,0 +1,264 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.acl.User;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.measure.Statistics.Gauge;
+import dev.logkv.server.measure.WallClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The connected clients, and the memory that their input and their unread output take. */
+public final class Clients {
+    private static final System.Logger LOG = System.getLogger(Clients.class.getName());
+
+    /** What a client needs to log in, which must be possible however much the others hold. */
+    private static final long HANDSHAKE_BYTES = 1 << 10;
+
+    private final Limits limits;
+    private final Statistics statistics;
+    private final WallClock clock;
+    private final List<Consumer<Client>> resetListeners = new ArrayList<>();
+    private final Map<Long, Client> byId = new LinkedHashMap<>();
+    private long countMax;
+    private int bulkBytesMax;
+    private long idleSecondsMax;
+    private long inputBytes;
+    private long outputBytes;
+    private long lastId;
+    private boolean refusesNew;
+
+    public Clients(Limits limits, Statistics statistics, WallClock clock) {
+        this.limits = limits;
+        this.statistics = statistics;
+        this.clock = clock;
+        countMax = limits.clientsMax();
+        bulkBytesMax = limits.bulkBytesMax();
+    }
+
+    /**
+     * Registers a connection. If it cannot be served, it gets an error and is closed.
+     *
+     * @param user null if it must authenticate
+     */
+    public Client connect(Transport transport, @Nullable User user, Intake intake) {
+        var _ = clock.read(System.nanoTime());
+        var client = new Client(++lastId, transport, user, this, intake);
+        if (refusesNew || (byId.size() >= countMax && !transport.isInProcess())) {
+            byte[] error =
+                    Outbox.encodeError(
+                            refusesNew
+                                    ? "ERR the server is stopping"
+                                    : "ERR max number of clients reached");
+            statistics.add(Counter.REJECTED_CONNECTIONS, 1);
+            client.end();
+            transport.write(error, 0, error.length);
+            client.output().close();
+        } else {
+            byId.put(client.id(), client);
+            statistics.add(Counter.TOTAL_CONNECTIONS_RECEIVED, 1);
+            statistics.add(Gauge.CONNECTED_CLIENTS, 1);
+        }
+        return client;
+    }
+
+    /** Refuses all further connections, because the server is stopping. */
+    public void refuseNew() {
+        refusesNew = true;
+    }
+
+    /**
+     * Adds an action that releases what the node holds for a session; see {@link #resetSession}.
+     */
+    public void onReset(Consumer<Client> listener) {
+        resetListeners.add(listener);
+    }
+
+    /** Releases a client's transaction, watched keys, subscriptions and tracking. */
+    public void resetSession(Client client) {
+        client.session().endTransaction();
+        client.session().setReadOnly(false);
+        resetListeners.forEach(listener -> listener.accept(client));
+    }
+
+    public List<Client> all() {
+        return List.copyOf(byId.values());
+    }
+
+    /** Returns the clients that can still run requests, oldest first. */
+    public List<Client> active() {
+        return byId.values().stream().filter(client -> !client.hasEnded()).toList();
+    }
+
+    /** Returns the client with an id if it can still run requests, or null. */
+    public @Nullable Client find(long id) {
+        Client client = byId.get(id);
+        return client == null || client.hasEnded() ? null : client;
+    }
+
+    /** Closes a connection at once, discarding its unread output. */
+    public void kill(Client client) {
+        remove(client);
+        client.transport().abort();
+    }
+
+    public long countMax() {
+        return countMax;
+    }
+
+    /** Sets the number of connections from which new ones are refused. */
+    public void setCountMax(long count) {
+        countMax = count;
+    }
+
+    public int bulkBytesMax() {
+        return bulkBytesMax;
+    }
+
+    /** Sets the limit for one argument, which must not exceed that of the {@link Limits}. */
+    public void setBulkBytesMax(int bytes) {
+        bulkBytesMax = bytes;
+        byId.values().forEach(client -> client.input().setBulkBytesMax(bytes));
+    }
+
+    public long idleSecondsMax() {
+        return idleSecondsMax;
+    }
+
+    /** Sets the time after which an idle connection is closed; 0 for never. */
+    public void setIdleSecondsMax(long seconds) {
+        idleSecondsMax = seconds;
+    }
+
+    /** Closes the idle connections, except for those that wait for a key or for messages. */
+    public void closeIdle() {
+        if (idleSecondsMax > 0) {
+            long now = clock.read(System.nanoTime());
+            byId.values().stream()
+                    .filter(client -> now - client.activeMillis() > idleSecondsMax * 1000)
+                    .filter(
+                            client ->
+                                    !client.hasOwner()
+                                            && !client.isWaiting()
+                                            && !client.session().isSubscribed()
+                                            && !client.transport().isInProcess())
+                    .toList()
+                    .forEach(this::kill);
+        }
+    }
+
+    /** Counts a client's input, and disconnects clients while a limit is exceeded. */
+    public void limitInput(Client client) {
+        countInput(client);
+        ClientInput input = client.input();
+        while (input.countedBytes() > limits.commandBytesMax()
+                || inputBytes > limits.totalBytesMax()) {
+            Client victim =
+                    input.countedBytes() > limits.commandBytesMax()
+                            ? client
+                            : largest(other -> other.input().countedBytes());
+            statistics.add(Counter.EVICTED_CLIENTS, 1);
+            victim.disconnect(
+                    String.format(
+                            Locale.ROOT,
+                            "OOM this connection holds %,d bytes of requests, queued commands and subscriptions; the limits are %,d per client and %,d in total",
+                            victim.input().countedBytes(),
+                            limits.commandBytesMax(),
+                            limits.totalBytesMax()));
+        }
+    }
+
+    /** Updates the memory that a client's input takes. */
+    void countInput(Client client) {
+        inputBytes += client.input().count(client.hasEnded() ? 0 : client.retainedBytes());
+    }
+
+    void countWaiting(int difference) {
+        statistics.add(Gauge.BLOCKED_CLIENTS, difference);
+    }
+
+    void received(long bytes) {
+        statistics.add(Counter.TOTAL_NET_INPUT_BYTES, bytes);
+    }
+
+    /** Queues output for a client. Clients that leave too much unread are disconnected. */
+    void write(Client client, byte[] bytes, int from, int count) {
+        ClientOutput output = client.output();
+        if (output.unreadBytes() + count > limits.clientOutputBytesMax()) {
+            killForOutput(client);
+        }
+        while (!output.isClosing()
+                && outputBytes > 0
+                && outputBytes + count > limits.totalBytesMax()) {
+            killForOutput(largest(other -> other.output().unreadBytes()));
+        }
+        if (!output.isClosing()) {
+            outputBytes += count;
+            output.write(bytes, from, count);
+        }
+    }
+
+    void sent(Client client, long bytes) {
+        outputBytes -= client.output().sent(bytes);
+        statistics.add(Counter.TOTAL_NET_OUTPUT_BYTES, bytes);
+    }
+
+    void remove(Client client) {
+        client.end();
+        outputBytes -= client.output().discard();
+        if (byId.remove(client.id()) != null) {
+            statistics.add(Gauge.CONNECTED_CLIENTS, -1);
+        }
+    }
+
+    /** Returns the time of the last round, in epoch milliseconds. */
+    long millis() {
+        return clock.lastMillis();
+    }
+
+    public Limits limits() {
+        return limits;
+    }
+
+    void killForOutput(Client client) {
+        if (!byId.containsKey(client.id())) {
+            return;
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                String.format(
+                        Locale.ROOT,
+                        "closing the connection from %s: it cannot keep up with its output, of which %,d bytes are unread; the limits are %,d per client and %,d in total",
+                        client.transport().remoteAddress(),
+                        client.output().unreadBytes(),
+                        limits.clientOutputBytesMax(),
+                        limits.totalBytesMax()));
+        statistics.add(Counter.EVICTED_CLIENTS, 1);
+        kill(client);
+    }
+
+    /**
+     * Unauthenticated clients come first, so that they cannot displace others, unless they are only
+     * logging in.
+     */
+    private Client largest(ToLongFunction<Client> bytes) {
+        return byId.values().stream()
+                .filter(client -> bytes.applyAsLong(client) > 0)
+                .max(
+                        Comparator.comparing(
+                                        (Client client) ->
+                                                !client.session().isAuthenticated()
+                                                        && bytes.applyAsLong(client)
+                                                                > HANDSHAKE_BYTES)
+                                .thenComparing(client -> !client.session().isNoEvict())
+                                .thenComparingLong(bytes))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,122 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.ReplyReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command on all keys that runs on several shards, one after the other, and its merged reply:
+ * integers are added, arrays are joined, and the first string that is not null wins.
+ */
+public final class Gather {
+    /** The heap overhead of an element, which also covers its framing in the reply. */
+    private static final int ELEMENT_BYTES = 32;
+
+    private final Command command;
+    private final long bytesMax;
+
+    /** A slot of each shard that is still to come. */
+    private final ArrayDeque<Integer> slots;
+
+    private final List<byte[]> elements = new ArrayList<>();
+    private long bytes;
+    private long sum;
+    private ReplyReader.Type type = ReplyReader.Type.NIL;
+    private boolean wrote;
+    private @Nullable String error;
+
+    /** The shards come in a random order, for the sake of {@code RANDOMKEY}. */
+    public Gather(Command command, List<Integer> slots, RandomGenerator random, long bytesMax) {
+        this.command = command;
+        this.bytesMax = bytesMax;
+        var shuffled = new ArrayList<>(slots);
+        Collections.shuffle(shuffled, random);
+        this.slots = new ArrayDeque<>(shuffled);
+    }
+
+    public boolean isComplete() {
+        return slots.isEmpty();
+    }
+
+    /** Returns the heap size of what it has collected. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns a slot of the next shard. */
+    public int slot() {
+        return slots.element();
+    }
+
+    /** Adds the next shard's encoded reply, after its commit. */
+    void add(byte[] reply, boolean hasWritten) {
+        slots.remove();
+        wrote |= hasWritten;
+        var input = new ReplyReader(ByteBuffer.wrap(reply));
+        type = input.next();
+        switch (type) {
+            case ERROR -> fail(Text.of(input.bytes()));
+            case INTEGER -> sum += input.number();
+            case ARRAY -> {
+                for (long left = input.number(); left > 0 && error == null; left--) {
+                    input.next();
+                    addBulk(input.bytes());
+                }
+            }
+            case BULK -> {
+                addBulk(input.bytes());
+                slots.clear();
+            }
+            default -> {} // OK or null
+        }
+    }
+
+    /** Ends the command with an error of the next shard. */
+    public void fail(String reason) {
+        slots.clear();
+        elements.clear();
+        bytes = 0;
+        if (wrote && !reason.startsWith("UNKNOWN")) {
+            error = "UNKNOWN the write was applied to only some of this node's shards";
+        } else if (reason.startsWith("MOVED")) {
+            // The other node would answer for other shards.
+            error = "TRYAGAIN the command was not applied: a shard has changed its leader";
+        } else {
+            error = reason;
+        }
+    }
+
+    public void writeTo(ReplyBuffer reply) {
+        if (error != null) {
+            reply.error(error);
+            return;
+        }
+        if (command.usesBuckets()) {
+            elements.sort(Arrays::compareUnsigned);
+        }
+        switch (type) {
+            case STATUS -> reply.ok();
+            case INTEGER -> reply.integer(sum);
+            case ARRAY -> reply.bulks(elements);
+            default -> reply.bulk(elements.isEmpty() ? null : elements.getFirst());
+        }
+    }
+
+    private void addBulk(byte[] element) {
+        elements.add(element);
+        bytes += element.length + ELEMENT_BYTES;
+        if (bytes > bytesMax) {
+            fail(CommandException.tooLarge("the reply", bytesMax).reply());
+        }
+    }
+}

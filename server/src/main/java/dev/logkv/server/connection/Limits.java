@@ -1,0 +1,41 @@
+package dev.logkv.server.connection;
+
+/**
+ * The server's limits. The sizes are fractions of its memory, chosen so that the largest request,
+ * its copies on the way into the log, and the largest reply fit together.
+ *
+ * @param clientsMax the number of connections
+ * @param bulkBytesMax one argument
+ * @param commandBytesMax each of: what one client has sent or queued, what one command or
+ *     transaction writes, its working memory, and its reply
+ * @param totalBytesMax each of: the input of all clients, and their unread output
+ * @param roundNanosMax the time after which a round starts no further command
+ */
+public record Limits(
+        int clientsMax,
+        int bulkBytesMax,
+        int commandBytesMax,
+        long totalBytesMax,
+        long roundNanosMax) {
+
+    /** Redis's limit for a string. */
+    private static final int BULK_BYTES_MAX = 512 << 20;
+
+    private static final int COMMAND_BYTES_MAX = 1 << 30;
+
+    public static Limits of(int clientsMax, long memoryBytes, long roundNanosMax) {
+        return new Limits(
+                clientsMax,
+                (int) Math.min(memoryBytes / 12, BULK_BYTES_MAX),
+                (int) Math.min(memoryBytes / 11, COMMAND_BYTES_MAX),
+                memoryBytes / 4,
+                roundNanosMax);
+    }
+
+    /**
+     * Returns the limit for one client's unread output: the largest reply, and as much before it.
+     */
+    long clientOutputBytesMax() {
+        return 2L * commandBytesMax;
+    }
+}

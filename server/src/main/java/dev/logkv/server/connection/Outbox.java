@@ -1,0 +1,329 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.spi.Cluster;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of a round, which is held back until its commit. If the commit fails, replies that
+ * depend on the round's writes become errors, and messages that do are dropped.
+ */
+public final class Outbox {
+
+    /**
+     * Why output is valid only if the round commits.
+     *
+     * @param slot the slot of the command, or {@link Slots#NONE}
+     * @param wrote whether the command has changed data
+     */
+    public record Dependence(int slot, boolean wrote) {
+        public static final Dependence PENDING_WRITES = new Dependence(Slots.NONE, false);
+    }
+
+    private sealed interface Output {}
+
+    private record Reply(
+            Client client, int from, int to, boolean resp3, @Nullable Dependence dependence)
+            implements Output {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Message(List<Client> receivers, byte[][] parts, boolean dependent)
+            implements Output {}
+
+    private record Action(Consumer<@Nullable String> action, @Nullable Dependence dependence)
+            implements Output {}
+
+    private record Close(Client client) implements Output {}
+
+    /** The estimated heap overhead of a queued message. */
+    public static final int MESSAGE_BYTES = 320;
+
+    private static final byte[] PUSH = {'>'};
+    private static final byte[] ARRAY = {'*'};
+
+    private final Owner lane;
+    private final Clients clients;
+    private final Statistics statistics;
+    private final ReplyBuffer replies;
+    private final boolean ordersSubscriptions;
+    private final List<Output> outputs = new ArrayList<>();
+    private final List<Client> written = new ArrayList<>();
+    private long messageBytes;
+    private long messages;
+    private @Nullable Dependence dependence;
+
+    /** The clients that have replies here, and that the lane therefore pins. */
+    private final List<Client> holders = new ArrayList<>();
+
+    /**
+     * Creates an outbox.
+     *
+     * @param ordersSubscriptions whether the confirmations of subscriptions pass through it
+     */
+    public Outbox(
+            Owner lane,
+            Clients clients,
+            Statistics statistics,
+            ReplyBuffer replies,
+            boolean ordersSubscriptions) {
+        this.lane = lane;
+        this.statistics = statistics;
+        this.clients = clients;
+        this.replies = replies;
+        this.ordersSubscriptions = ordersSubscriptions;
+    }
+
+    /** Starts a reply to a client, and returns its position in {@link #replies}. */
+    public int begin(Client client) {
+        return replies.begin(client.session().isResp3());
+    }
+
+    public ReplyBuffer replies() {
+        return replies;
+    }
+
+    /** Sets what the following output depends on; null if it is valid in any case. */
+    public void setDependence(@Nullable Dependence dependence) {
+        this.dependence = dependence;
+    }
+
+    /** Replaces what has been written after a position with an error. */
+    public void replaceWithError(int from, String error) {
+        replies.truncate(from);
+        replies.error(error);
+        statistics.addError(error);
+    }
+
+    /** Queues the reply to a command, which starts at a position. */
+    public void end(Client client, Command command, int from) {
+        // The confirmations of subscriptions are messages, which cannot be turned off.
+        add(
+                client,
+                from,
+                client.session().isMuted() && !command.has(Flag.CHANGES_SUBSCRIPTIONS),
+                dependence);
+    }
+
+    /**
+     * Takes back the reply that starts at a position, and passes it to a gather after the commit.
+     */
+    public void endPart(Client client, Gather gather, int from) {
+        byte[] part = Arrays.copyOfRange(replies.backingArray(), from, replies.position());
+        boolean wrote = dependence != null && dependence.wrote();
+        replies.truncate(from);
+        messageBytes += part.length;
+        hold(client);
+        afterCommit(
+                error -> {
+                    if (error == null) {
+                        gather.add(part, wrote);
+                    } else {
+                        gather.fail(error);
+                    }
+                });
+    }
+
+    /** Queues an action. It gets the error that a reply in its place would become, or null. */
+    public void afterCommit(Consumer<@Nullable String> action) {
+        outputs.add(new Action(action, dependence));
+    }
+
+    /** Queues a reply that no command produced. */
+    public void reply(Client client, Consumer<ReplyBuffer> writer) {
+        reply(client, writer, null);
+    }
+
+    public void reply(Client client, Consumer<ReplyBuffer> writer, @Nullable Dependence basis) {
+        int from = begin(client);
+        writer.accept(replies);
+        add(client, from, client.session().isMuted(), basis);
+    }
+
+    /** Queues an error that no command produced. */
+    public void error(Client client, String error) {
+        reply(client, reply -> replaceWithError(reply.position(), error));
+    }
+
+    /**
+     * Queues an out-of-band message. One command can cause more keyspace notifications than fit in
+     * memory; the receivers of the excess are disconnected, like those that read too slowly.
+     *
+     * @param receivers an immutable list
+     * @param parts the encoded message without its first byte, which depends on the protocol
+     */
+    public void message(List<Client> receivers, byte[]... parts) {
+        if (!countMessage()) {
+            receivers.forEach(clients::killForOutput);
+            return;
+        }
+        outputs.add(new Message(receivers, parts, dependence != null));
+        messageBytes += RequestParser.heapBytes(parts);
+    }
+
+    /**
+     * Passes a publication on after the commit. Returns false if the round has too many {@linkplain
+     * #message messages}.
+     */
+    public boolean forward(Cluster.Publication publication, Consumer<Cluster.Publication> target) {
+        if (!countMessage()) {
+            return false;
+        }
+        messageBytes += bytesOf(publication);
+        afterCommit(
+                error -> {
+                    if (error == null) {
+                        target.accept(publication);
+                    }
+                });
+        return true;
+    }
+
+    public static long bytesOf(Cluster.Publication publication) {
+        return (long) MESSAGE_BYTES + publication.channel().length + publication.payload().length;
+    }
+
+    /** Queues a {@linkplain #message message} that is sent even if the commit fails. */
+    public void notice(Client receiver, byte[]... parts) {
+        outputs.add(new Message(List.of(receiver), parts, false));
+        messageBytes += RequestParser.heapBytes(parts);
+    }
+
+    /** Queues the closing of a connection, after its earlier output. */
+    void close(Client client) {
+        outputs.add(new Close(client));
+    }
+
+    public long bytes() {
+        return replies.position() + messageBytes;
+    }
+
+    /**
+     * Sends everything. The caller must then {@link #clear} the outbox, also if this throws.
+     *
+     * @param errors returns the error replies for a failed commit; null if it succeeded
+     */
+    public void send(@Nullable Function<Dependence, String> errors) {
+        for (int i = 0; i < outputs.size(); i++) {
+            switch (outputs.get(i)) {
+                case Reply reply when errors != null && reply.dependence() != null ->
+                        sendError(reply, errors.apply(Objects.requireNonNull(reply.dependence())));
+                case Reply reply -> i = sendReplies(reply, i, errors == null);
+                case Message message when errors != null && message.dependent() -> {}
+                case Message message ->
+                        message.receivers().forEach(client -> send(client, message));
+                case Action(Consumer<@Nullable String> action, Dependence basis) ->
+                        action.accept(errors == null || basis == null ? null : errors.apply(basis));
+                case Close(Client client) -> client.output().close();
+            }
+        }
+        for (Client client : written) {
+            client.output().flush();
+        }
+    }
+
+    public void clear() {
+        written.clear();
+        outputs.clear();
+        replies.clear();
+        messageBytes = 0;
+        messages = 0;
+        dependence = null;
+        for (Client client : holders) {
+            client.output().setOutbox(null);
+            client.unpin();
+        }
+        holders.clear();
+    }
+
+    private void hold(Client client) {
+        if (client.output().outbox() == null) {
+            client.output().setOutbox(this);
+            client.pin(lane);
+            holders.add(client);
+        }
+    }
+
+    private boolean countMessage() {
+        return ++messages <= clients.limits().clientOutputBytesMax() / MESSAGE_BYTES;
+    }
+
+    /** A muted reply is queued as an empty one, because it may mark a change of protocol. */
+    private void add(Client client, int from, boolean muted, @Nullable Dependence basis) {
+        if (muted) {
+            replies.truncate(from);
+        }
+        hold(client);
+        outputs.add(
+                new Reply(
+                        client,
+                        from,
+                        replies.position(),
+                        client.session().isResp3(),
+                        muted ? null : basis));
+    }
+
+    private void sendError(Reply replaced, String error) {
+        byte[] encoded = encodeError(error);
+        statistics.addError(error);
+        write(replaced.client(), encoded, 0, encoded.length);
+        replaced.client().output().setSendsResp3(replaced.resp3());
+    }
+
+    /**
+     * Sends a reply, with those that follow it for the same client. Returns the last one's index.
+     */
+    private int sendReplies(Reply first, int index, boolean joins) {
+        Reply last = first;
+        int lastIndex = index;
+        while (joins
+                && lastIndex + 1 < outputs.size()
+                && outputs.get(lastIndex + 1) instanceof Reply next
+                && next.client().equals(first.client())
+                && next.from() == last.to()) {
+            last = next;
+            lastIndex++;
+        }
+        write(first.client(), replies.backingArray(), first.from(), last.to() - first.from());
+        first.client().output().setSendsResp3(last.resp3());
+        return lastIndex;
+    }
+
+    private void send(Client client, Message message) {
+        if (!ordersSubscriptions
+                && !client.output().sendsResp3()
+                && !client.session().isSubscribed()) {
+            return; // It has unsubscribed during the commit, and would take this for a reply.
+        }
+        write(client, client.output().sendsResp3() ? PUSH : ARRAY, 0, 1);
+        for (byte[] part : message.parts()) {
+            write(client, part, 0, part.length);
+        }
+    }
+
+    private void write(Client client, byte[] bytes, int from, int count) {
+        if (client.output().isClosing()) {
+            return;
+        }
+        clients.write(client, bytes, from, count);
+        if (client.output().requestFlush()) {
+            written.add(client);
+        }
+    }
+
+    static byte[] encodeError(String reply) {
+        var buffer = new ReplyBuffer(Integer.MAX_VALUE);
+        buffer.error(reply);
+        return buffer.toByteArray();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Caller;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What a lane does for one request of a client. Each kind gives the client one reply. */
+public sealed interface Request {
+
+    /**
+     * A command that has passed its checks.
+     *
+     * @param user the user that it was checked for, or null before authentication
+     * @param slot the slot by which it was routed, or {@link Slots#NONE}
+     * @param nextScanSlot see {@link Caller#nextScanSlot}
+     * @param gather its progress, if it runs on several shards
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Run(
+            Command command,
+            byte[][] arguments,
+            @Nullable User user,
+            int slot,
+            int nextScanSlot,
+            @Nullable Gather gather)
+            implements Request {
+
+        public Run(Command command, byte[][] arguments, @Nullable User user) {
+            this(command, arguments, user, Slots.NONE, 0, null);
+        }
+
+        public Run at(int slot, int nextScanSlot) {
+            return new Run(command, arguments, user, slot, nextScanSlot, gather);
+        }
+
+        public Run with(Gather gather) {
+            return new Run(command, arguments, user, slot, nextScanSlot, gather);
+        }
+
+        public Run with(byte[][] arguments) {
+            return new Run(command, arguments, user, slot, nextScanSlot, gather);
+        }
+    }
+
+    /** A request that was refused with an error. */
+    record Refusal(String error) implements Request {}
+
+    /** A request whose reply needs no data, such as one that a transaction has queued. */
+    record Answer(Consumer<ReplyBuffer> writer) implements Request {}
+}

@@ -1,0 +1,31 @@
+package dev.logkv.server.connection;
+
+/** The server's end of a connection. All calls are on the event loop. */
+public interface Transport {
+
+    /**
+     * Queues output, which is copied. The transport reports its progress to {@link Client#sent}.
+     */
+    void write(byte[] bytes, int from, int count);
+
+    /** Starts to send the queued output. */
+    void flush();
+
+    /** Stops or resumes the delivery of input. */
+    void setReading(boolean reading);
+
+    /** Sends the queued output and then closes. The transport then calls {@link Client#closed}. */
+    void close();
+
+    /** Closes at once, discarding unsent output. The transport then calls {@link Client#closed}. */
+    void abort();
+
+    /** Returns the client's address as {@code host:port}. */
+    String remoteAddress();
+
+    /** Returns the server's address as {@code host:port}. */
+    String localAddress();
+
+    /** Returns whether the client is the host program, which is trusted and has no socket. */
+    boolean isInProcess();
+}

@@ -1,0 +1,75 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.command.Caller;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Key;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The keys that one client watches, and whether any has changed. Their lanes report to it. */
+public final class WatchedKeys {
+
+    /**
+     * @param existed whether the key existed when it was watched
+     * @param release makes the key's lane stop reporting it
+     */
+    private record Watch(boolean existed, Runnable release) {}
+
+    private Map<Key, Watch> watches = new HashMap<>();
+    private long earliestDeadline = Long.MAX_VALUE;
+    private long bytes;
+    private boolean isDirty;
+
+    WatchedKeys() {}
+
+    /**
+     * Adds a key, and returns whether it is new.
+     *
+     * @param deadline the key's deadline, whose passing also counts as a change
+     */
+    public boolean add(Key key, boolean exists, long deadline, Runnable release) {
+        if (watches.putIfAbsent(key, new Watch(exists, release)) != null) {
+            return false;
+        }
+        bytes += (long) key.name().length + Caller.REGISTRATION_BYTES;
+        if (deadline != Item.NO_DEADLINE) {
+            earliestDeadline = Math.min(earliestDeadline, deadline);
+        }
+        return true;
+    }
+
+    public Set<Key> keys() {
+        return watches.keySet();
+    }
+
+    /** Returns whether a key has changed or expired. */
+    public boolean isDirty(long now) {
+        return isDirty || earliestDeadline < now;
+    }
+
+    /** Makes the next transaction fail, unless the client unwatches first. */
+    public void markDirty() {
+        isDirty = true;
+    }
+
+    /** A flush or a swap changes a key that existed before it or exists after it. */
+    public void replaced(Key key, boolean exists) {
+        isDirty |= exists || Objects.requireNonNull(watches.get(key)).existed();
+    }
+
+    public void clear() {
+        if (!watches.isEmpty()) {
+            watches.values().forEach(watch -> watch.release().run());
+            watches = new HashMap<>();
+        }
+        earliestDeadline = Long.MAX_VALUE;
+        bytes = 0;
+        isDirty = false;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,31 @@
+/**
+ * Connections: what a client has sent, what it is doing, and what it may be told. Everything here
+ * is confined to the event loop. This package knows lanes only as an {@link
+ * dev.logkv.server.connection.Owner}, and routing only as an {@link
+ * dev.logkv.server.connection.Intake}.
+ *
+ * <p><b>Order.</b> RESP has no request ids, so a client's replies must leave in the order of its
+ * requests, although each lane commits at its own pace. One rule ensures that: a lane <i>pins</i> a
+ * client while the client is in its queue, is blocked on its keys, or has a job or an unsent reply
+ * there, and a pinned client enters no other lane. A client thus has output in at most one {@link
+ * dev.logkv.server.connection.Outbox}, and its commands take effect in order too. The price is one
+ * commit's delay for a pipeline that changes shards.
+ *
+ * <p><b>Waiting.</b> A request that cannot finish now puts its client into {@link
+ * dev.logkv.server.connection.ClientState.Waiting}. If the request has not run, the client keeps it
+ * as pending, and it is admitted again when the wait ends. The state carries the action that makes
+ * the waited-for class forget the client, so a disconnect needs no list of those classes. A new
+ * kind of wait needs only a new reason.
+ *
+ * <p><b>Why a reply may leave.</b> Commands read the writes of earlier commands of their round,
+ * which are not committed yet. The outbox therefore holds all output of a round until its commit
+ * has ended, and records for each item whether it depends on that commit. After a failure, a
+ * dependent reply becomes an error and a dependent message is dropped. No client learns of a write
+ * that was not stored, and a {@code PING} in the same round still succeeds.
+ *
+ * <p><b>Memory.</b> {@link dev.logkv.server.connection.Clients} counts all that a client makes the
+ * server retain: unparsed bytes, a pending request, a transaction, watches, subscriptions and
+ * unread output. Past a limit it disconnects the client that holds the most, so that an {@link
+ * OutOfMemoryError} does not pick a victim instead.
+ */
+package dev.logkv.server.connection;

@@ -1,0 +1,47 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Where a {@link Lane} reads and commits: a local store, or a replica of a shard. */
+public interface Backend {
+
+    /** Returns the store, or null for a lane without data. */
+    @Nullable LogKV store();
+
+    /** Returns what limits the size of a round. Rounds commit through {@link #commit}. */
+    Committer committer();
+
+    /**
+     * Starts a round, and returns its time in epoch milliseconds.
+     *
+     * @param distrust runs if the data may have changed other than by this lane's rounds
+     */
+    long beginRound(long clockMillis, Runnable distrust);
+
+    /** Returns whether the current round must not write, and others change the store meanwhile. */
+    boolean isFollower();
+
+    /**
+     * Commits a round. The result completes on any thread when its replies may be sent.
+     *
+     * @param usedData whether a reply needs the proof that the round's data was current
+     */
+    CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData);
+
+    /**
+     * Handles a failed commit.
+     *
+     * @param distrust see {@link #beginRound}
+     * @param endRound must run once on the event loop, now or later
+     */
+    void afterFailure(Throwable failure, Runnable distrust, Runnable endRound);
+
+    /** Returns the errors that replace the dependent replies of a failed round. */
+    Function<Outbox.Dependence, String> errorsOf(Throwable failure);
+}

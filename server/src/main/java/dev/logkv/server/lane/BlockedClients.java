@@ -1,0 +1,223 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Wait;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.node.Pause;
+import dev.logkv.server.resp.RequestParser;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients of a lane that wait for keys. Those that wait for the same condition of a key compete
+ * for its elements, and are served in the order in which they started to wait.
+ */
+final class BlockedClients {
+
+    /** A blocked request. The timer is null if it waits forever. */
+    record Blocked(Client client, Run request, Wait awaited, @Nullable Future<?> timer) {}
+
+    /** A client that can be served from a key. */
+    record Resumption(Blocked blocked, Key key) {}
+
+    /** The clients that wait for one key. */
+    private static final class Waiters {
+        /** No set is empty. */
+        final Map<Wait.Condition, LinkedHashSet<Client>> byCondition =
+                LinkedHashMap.newLinkedHashMap(1);
+
+        /** The conditions that the key's last change may have met, or null for all. */
+        @Nullable ArrayDeque<Wait.Condition> unchecked;
+
+        void add(Wait.Condition condition, Client client) {
+            byCondition
+                    .computeIfAbsent(condition, _ -> LinkedHashSet.newLinkedHashSet(1))
+                    .add(client);
+        }
+
+        void remove(Wait.Condition condition, Client client) {
+            byCondition.computeIfPresent(
+                    condition,
+                    (_, clients) -> {
+                        clients.remove(client);
+                        return clients.isEmpty() ? null : clients;
+                    });
+        }
+    }
+
+    private final Lane lane;
+    private final Keyspace keyspace;
+    private final Pause pause;
+    private final ScheduledExecutorService loop;
+    private final Map<Key, Waiters> byKey = new HashMap<>();
+
+    /** The keys with waiting clients that have changed, oldest change first. */
+    private final LinkedHashSet<Key> changed = new LinkedHashSet<>();
+
+    private final Map<Client, Blocked> all = new LinkedHashMap<>();
+
+    /** The clients whose timeout has passed. They wait until a round replies. */
+    private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
+
+    BlockedClients(Lane lane, Keyspace keyspace, Pause pause, ScheduledExecutorService loop) {
+        this.lane = lane;
+        this.keyspace = keyspace;
+        this.pause = pause;
+        this.loop = loop;
+    }
+
+    boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Makes a client wait. The lane pins it until the wait ends. */
+    void block(Client client, Run request, Wait wait) {
+        Future<?> timer =
+                wait.timeoutMillis() == 0
+                        ? null
+                        : loop.schedule(
+                                () -> expire(client), wait.timeoutMillis(), TimeUnit.MILLISECONDS);
+        var blocked = new Blocked(client, request, wait, timer);
+        all.put(client, blocked);
+        client.pin(lane);
+        long bytes =
+                RequestParser.heapBytes(wait.request())
+                        + (long) wait.conditions().size() * Wait.KEY_BYTES;
+        client.beginWait(new Waiting(Reason.KEYS, bytes, () -> remove(blocked)));
+        if (client.isWaiting()) {
+            wait.conditions()
+                    .forEach(
+                            (key, condition) ->
+                                    byKey.computeIfAbsent(key, _ -> new Waiters())
+                                            .add(condition, client));
+        }
+    }
+
+    private void remove(Blocked blocked) {
+        Client client = blocked.client();
+        all.remove(client);
+        timedOut.remove(client);
+        client.unpin();
+        if (blocked.timer() != null) {
+            blocked.timer().cancel(false);
+        }
+        for (Map.Entry<Key, Wait.Condition> awaited : blocked.awaited().conditions().entrySet()) {
+            byKey.computeIfPresent(
+                    awaited.getKey(),
+                    (_, waiters) -> {
+                        waiters.remove(awaited.getValue(), client);
+                        return waiters.byCondition.isEmpty() ? null : waiters;
+                    });
+        }
+    }
+
+    void modified(Key key) {
+        Waiters waiters = byKey.isEmpty() ? null : byKey.get(key);
+        if (waiters != null) {
+            waiters.unchecked = null;
+            changed.add(key);
+        }
+    }
+
+    void replaced(int database) {
+        byKey.keySet().stream().filter(key -> key.database() == database).forEach(this::modified);
+    }
+
+    void recheckAll() {
+        byKey.keySet().forEach(this::modified);
+    }
+
+    /** Ends all waits, and has their requests routed again. */
+    void rerouteAll() {
+        for (Blocked blocked : List.copyOf(all.values())) {
+            Client client = blocked.client();
+            if (client.isWaiting()) { // admitting an earlier one may have evicted it
+                client.endWait();
+                client.input().hold(new Pending(blocked.request(), null));
+                client.wake();
+            }
+        }
+        changed.clear();
+    }
+
+    /** A timeout says that the keys are not ready, so those that have changed are checked first. */
+    boolean mayTimeOut() {
+        return !timedOut.isEmpty() && !mayResume();
+    }
+
+    /** Ends the wait of the next client whose timeout has passed, and returns it. */
+    Blocked nextTimedOut() {
+        return endWait(timedOut.getFirst());
+    }
+
+    /** Returns whether {@link #next} should be called, which it must not be during a pause. */
+    boolean mayResume() {
+        return !changed.isEmpty() && !pause.isActive();
+    }
+
+    /** Ends the wait of the next client that can be served and returns it, or returns null. */
+    @Nullable Resumption next() {
+        while (!changed.isEmpty()) {
+            Key key = changed.getFirst();
+            Waiters waiters = byKey.get(key);
+            Client client = waiters == null ? null : firstReady(key, waiters);
+            if (client != null) {
+                return new Resumption(endWait(client), key);
+            }
+            changed.remove(key);
+        }
+        return null;
+    }
+
+    private Blocked endWait(Client client) {
+        Blocked blocked = Objects.requireNonNull(all.get(client));
+        client.endWait();
+        return blocked;
+    }
+
+    /** If the key cannot be read, the next client runs, and its command reports the failure. */
+    private @Nullable Client firstReady(Key key, Waiters waiters) {
+        if (waiters.unchecked == null) {
+            waiters.unchecked = new ArrayDeque<>(waiters.byCondition.keySet());
+        }
+        Item item = null;
+        for (var unchecked = waiters.unchecked; !unchecked.isEmpty(); unchecked.remove()) {
+            Wait.Condition condition = unchecked.element();
+            LinkedHashSet<Client> clients = waiters.byCondition.get(condition);
+            if (clients == null) {
+                continue;
+            }
+            try {
+                if (item == null) {
+                    item = keyspace.database(key.database()).peek(key.name());
+                }
+                if (item.exists() ? condition.isMetBy(item) : condition.isMetByAbsence()) {
+                    return clients.getFirst();
+                }
+            } catch (RuntimeException _) {
+                return clients.getFirst();
+            }
+        }
+        return null;
+    }
+
+    private void expire(Client client) {
+        timedOut.add(client);
+        lane.scheduleRound();
+    }
+}

@@ -1,0 +1,225 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Wait;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientState;
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Gather;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Outbox.Dependence;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request;
+import dev.logkv.server.connection.Request.Answer;
+import dev.logkv.server.connection.Request.Refusal;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.Pause;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.resp.Text;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the admitted requests of one lane. For each, it decides what the reply depends on and
+ * whether the client waits, and then handles the command's events.
+ */
+final class Dispatcher {
+    private final Lane lane;
+    private final Keyspace keyspace;
+    private final Outbox outbox;
+    private final Savepoints savepoints;
+    private final KeyEvents events;
+    private final Acl acl;
+    private final Pause pause;
+    private final Statistics statistics;
+
+    private boolean roundUsedData;
+
+    /** Whether the round has writes other than the deletion of expired keys. */
+    private boolean roundHasWrites;
+
+    Dispatcher(
+            Lane lane,
+            Savepoints savepoints,
+            KeyEvents events,
+            Acl acl,
+            Pause pause,
+            Statistics statistics) {
+        this.lane = lane;
+        this.savepoints = savepoints;
+        this.events = events;
+        this.acl = acl;
+        this.pause = pause;
+        this.statistics = statistics;
+        keyspace = lane.keyspace();
+        outbox = lane.outbox();
+    }
+
+    void beginRound() {
+        roundHasWrites = false;
+        roundUsedData = false;
+    }
+
+    /** Returns whether the round has used a leader's data, which only a commit can confirm. */
+    boolean roundUsedData() {
+        return roundUsedData;
+    }
+
+    /** Makes lookups leave expired keys in place whenever the lane must not write. */
+    void updateExpiry() {
+        keyspace.setKeepsExpired(pause.isActive() || lane.isFollower());
+    }
+
+    void dispatch(Client client, Request request) {
+        switch (request) {
+            case Run run -> run(client, run, null);
+            case Answer answer -> outbox.reply(client, answer.writer());
+            case Refusal refusal -> outbox.error(client, refusal.error());
+        }
+    }
+
+    /** Replies to a blocked command whose timeout has passed. */
+    void timeOut(Client client, Run request) {
+        outbox.reply(client, ReplyBuffer::nilArray, dependenceOnLeader(request, false));
+    }
+
+    /** Runs a blocked command again, whose key is ready. */
+    void resume(Client client, Run request, Key readyKey) {
+        try {
+            acl.authorize(client, request.command(), request.arguments(), Acl.Origin.REQUEST);
+        } catch (CommandException e) {
+            statistics.add(request.command(), CommandCounter.REJECTED_CALLS, 1);
+            outbox.error(client, e.reply());
+            return;
+        }
+        run(client, request, readyKey);
+    }
+
+    /**
+     * Runs work of the server's own like a command. A failure undoes it and is logged.
+     *
+     * @return whether it has succeeded
+     */
+    boolean runInternal(Runnable work) {
+        if (!savepoints.runInternal(work)) {
+            return false;
+        }
+        outbox.setDependence(Dependence.PENDING_WRITES);
+        events.handle(null);
+        return true;
+    }
+
+    private void run(Client client, Run request, @Nullable Key readyKey) {
+        updateExpiry(); // an earlier command of the round may have begun or ended a pause
+        ReplyBuffer reply = outbox.replies();
+        int from = outbox.begin(client);
+        long accesses = keyspace.overlay().accesses();
+        long hits = keyspace.hits();
+        long misses = keyspace.misses();
+        var execution = new Execution(lane, savepoints, client, request);
+        var call =
+                new Call(
+                        request.command(),
+                        request.arguments(),
+                        execution,
+                        keyspace,
+                        reply,
+                        readyKey);
+        Wait wait = null;
+        boolean wrote = false;
+        try {
+            savepoints.invoke(execution, call);
+            wait = call.requestedWait();
+            wrote = execution.hasWritten();
+        } catch (CommandException e) {
+            outbox.replaceWithError(from, e.reply());
+        }
+        roundHasWrites |= wrote;
+        statistics.add(Counter.KEYSPACE_HITS, keyspace.hits() - hits);
+        statistics.add(Counter.KEYSPACE_MISSES, keyspace.misses() - misses);
+        Dependence onLeader = dependenceOnLeader(request, wrote);
+        Dependence dependence =
+                onLeader == null && keyspace.overlay().accesses() != accesses
+                        ? Dependence.PENDING_WRITES
+                        : onLeader;
+        // A reply is right even if an expired key is not deleted, but that key's event is not.
+        outbox.setDependence(roundHasWrites ? dependence : onLeader);
+        CompletableFuture<Consumer<ReplyBuffer>> later = execution.laterReply();
+        Gather gather = request.gather();
+        if (later != null) {
+            reply.truncate(from);
+            awaitResult(client, request, later);
+        } else if (wait != null) {
+            reply.truncate(from);
+            block(client, request, wait);
+        } else if (gather != null) {
+            outbox.endPart(client, gather, from);
+            client.input().hold(new Pending(request, null));
+        } else {
+            outbox.end(client, request.command(), from);
+        }
+        outbox.setDependence(dependence);
+        events.handle(client);
+    }
+
+    /** In a cluster, every reply from a leader's data needs a commit, even an error or a null. */
+    private @Nullable Dependence dependenceOnLeader(Run request, boolean wrote) {
+        if (request.slot() == Slots.NONE || lane.isFollower()) {
+            return null;
+        }
+        roundUsedData = true;
+        return new Dependence(request.slot(), wrote);
+    }
+
+    private void block(Client client, Run request, Wait wait) {
+        lane.blocked().block(client, request.with(wait.request()), wait);
+        if (wait.request() != request.arguments()) {
+            // Its arguments were resolved from data that may never be committed.
+            ClientState begun = client.state();
+            outbox.afterCommit(
+                    error -> {
+                        if (error != null && begun.equals(client.state())) {
+                            client.interrupt(error);
+                        }
+                    });
+        }
+    }
+
+    /** No lane owns the client meanwhile, so the reply leaves through whichever has it then. */
+    private void awaitResult(
+            Client client, Run request, CompletableFuture<Consumer<ReplyBuffer>> later) {
+        long bytes = RequestParser.heapBytes(request.arguments());
+        client.beginWait(new Waiting(Reason.RESULT, bytes, () -> {}));
+        var _ =
+                later.whenCompleteAsync(
+                        (writer, failure) ->
+                                client.submit(target -> endWait(client, target, writer, failure)),
+                        lane.loop());
+    }
+
+    private static void endWait(
+            Client client,
+            Outbox target,
+            Consumer<ReplyBuffer> writer,
+            @Nullable Throwable failure) {
+        client.endWait();
+        if (failure == null) {
+            target.reply(client, writer);
+        } else {
+            target.error(client, Text.utf8("ERR " + Failures.unwrap(failure).getMessage()));
+        }
+        client.wake();
+    }
+}

@@ -1,0 +1,165 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Caller;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientCaller;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.WatchedKeys;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Cluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request while it runs in a lane, with the commands that it nests. It is all that a handler on
+ * connections or the server can reach of that lane. Handlers on data see it only as a {@link
+ * Caller}.
+ */
+public final class Execution implements ClientCaller {
+    private final Lane lane;
+    private final Savepoints savepoints;
+    private final Client client;
+    private final Run request;
+
+    /** Where the innermost running command comes from. */
+    private Acl.Origin origin = Acl.Origin.REQUEST;
+
+    /** Reverses the changes to the server's own state, last first; null while there are none. */
+    private @Nullable List<Runnable> undoLog;
+
+    private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
+    private boolean hasWritten;
+
+    Execution(Lane lane, Savepoints savepoints, Client client, Run request) {
+        this.lane = lane;
+        this.savepoints = savepoints;
+        this.client = client;
+        this.request = request;
+    }
+
+    public static Execution of(Call call) {
+        return (Execution) call.caller();
+    }
+
+    @Override
+    public Client client() {
+        return client;
+    }
+
+    @Override
+    public int nextScanSlot() {
+        return request.nextScanSlot();
+    }
+
+    @Override
+    public boolean isInScript() {
+        return origin == Acl.Origin.SCRIPT;
+    }
+
+    /** Returns the slot by which the request was routed, or {@link Slots#NONE}. */
+    public int slot() {
+        return request.slot();
+    }
+
+    /**
+     * Runs a command inside the current one. An ordinary error undoes only the inner command and
+     * becomes its reply. A blocking command does not wait.
+     *
+     * @throws CommandException if the error must undo the outer command too
+     */
+    public void runNested(
+            Command command, byte[][] arguments, ReplyBuffer reply, Acl.Origin inner) {
+        Acl.Origin outer = origin;
+        origin = inner;
+        try {
+            savepoints.invokeNested(this, command, arguments, reply, inner);
+        } finally {
+            origin = outer;
+        }
+    }
+
+    /**
+     * Starts an operation whose result is the reply to the running command. The client waits for
+     * it. This must be the handler's last step, and the handler writes no reply.
+     *
+     * @param operation if its result fails, the reply is {@code ERR} and the failure's message
+     * @param writer runs on the event loop
+     * @throws CommandException inside a transaction, without starting the operation
+     */
+    public <T extends @Nullable Object> void replyLater(
+            Supplier<CompletableFuture<T>> operation, BiConsumer<ReplyBuffer, T> writer) {
+        refuseIfNested();
+        laterReply = operation.get().thenApply(result -> reply -> writer.accept(reply, result));
+    }
+
+    /**
+     * Runs an action on the event loop when the round's commit has ended, with any result.
+     *
+     * @throws CommandException inside a transaction, which could still be undone
+     */
+    public void afterCommit(Runnable action) {
+        refuseIfNested();
+        lane.outbox().afterCommit(_ -> action.run());
+    }
+
+    /** Runs an action if the current command, or one that encloses it, is undone. */
+    public void onUndo(Runnable action) {
+        if (undoLog == null) {
+            undoLog = new ArrayList<>();
+        }
+        undoLog.add(action);
+    }
+
+    /** Makes the client watch a key of this lane; see {@link WatchedKeys#add}. */
+    public void watch(Key key, boolean exists, long deadline) {
+        lane.watches().add(client.session().watched(), key, exists, deadline);
+    }
+
+    /**
+     * Publishes a message once the outermost command has succeeded. Returns the number of receivers
+     * on this node.
+     */
+    public long publish(Call call, Cluster.Publication publication) {
+        return lane.publisher().publish(call, publication);
+    }
+
+    @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply() {
+        return laterReply;
+    }
+
+    void markWritten() {
+        hasWritten = true;
+    }
+
+    /** Returns whether a command has changed data, other than by deleting expired keys. */
+    boolean hasWritten() {
+        return hasWritten;
+    }
+
+    int undoCount() {
+        return undoLog == null ? 0 : undoLog.size();
+    }
+
+    void undoTo(int count) {
+        while (undoLog != null && undoLog.size() > count) {
+            undoLog.removeLast().run();
+        }
+    }
+
+    private void refuseIfNested() {
+        if (origin != Acl.Origin.REQUEST) {
+            throw CommandException.notInTransaction();
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.Tracking;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the events of a command that has ended to the parts of the server that observe keys. */
+record KeyEvents(
+        Keyspace keyspace,
+        Outbox outbox,
+        Watches watches,
+        BlockedClients blocked,
+        Publisher publisher,
+        Tracking tracking,
+        Statistics statistics,
+        Failures failures) {
+
+    /**
+     * Handles and removes all events.
+     *
+     * @param origin the client whose command caused them, or null for the server's own work
+     */
+    void handle(@Nullable Client origin) {
+        List<KeyEvent> events = keyspace.events();
+        for (int i = 0; i < events.size(); i++) {
+            switch (events.get(i)) {
+                case KeyEvent.Modified(Key key) -> {
+                    // An expiry, whose notification follows, is not the client's own change.
+                    boolean expired = i + 1 < events.size() && isExpiry(events.get(i + 1));
+                    statistics.add(Counter.EXPIRED_KEYS, expired ? 1 : 0);
+                    watches.modified(key);
+                    blocked.modified(key);
+                    tracking.modified(key, expired ? null : origin, outbox);
+                }
+                case KeyEvent.Signaled(Key key) -> blocked.modified(key);
+                case KeyEvent.Replaced(int database) -> {
+                    watches.replaced(database, this::exists);
+                    blocked.replaced(database);
+                    tracking.replaced();
+                }
+                case KeyEvent.Notification notification -> publisher.notify(notification);
+                case KeyEvent.Deferred(Runnable action) -> action.run();
+            }
+        }
+        events.clear();
+        tracking.afterEvents(outbox);
+    }
+
+    /** Returns whether a key exists, without changing anything. An unreadable one does not. */
+    private boolean exists(Key key) {
+        try {
+            return keyspace.database(key.database()).peek(key.name()).exists();
+        } catch (RuntimeException e) {
+            failures.ofCommand(e);
+            return false;
+        }
+    }
+
+    private static boolean isExpiry(KeyEvent event) {
+        return event instanceof KeyEvent.Notification notification
+                && notification.eventClass() == 'x';
+    }
+}

@@ -1,0 +1,376 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Owner;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.measure.WallClock;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.Node;
+import dev.logkv.server.node.Pause;
+import dev.logkv.server.node.Tracking;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.storage.Overlay;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rounds of one store. A round runs the requests that have arrived, commits their writes as one
+ * batch, and only then sends their replies. The package comment has the argument.
+ */
+public final class Lane implements Owner {
+
+    /** How often a lane should be {@linkplain #scheduleSweep asked} to delete expired keys. */
+    public static final long SWEEP_INTERVAL_MILLIS = 100;
+
+    /** A round ends after the command whose writes or replies reach this size. */
+    private static final long ROUND_BYTES_MAX = 1 << 20;
+
+    // The capacity that the reply buffer keeps between rounds. A node may have many shards.
+    private static final int HOME_BUFFER_BYTES = 4 << 20;
+    private static final int SHARD_BUFFER_BYTES = 64 << 10;
+
+    private final ScheduledExecutorService loop;
+    private final WallClock clock;
+    private final Statistics statistics;
+    private final Failures failures;
+    private final Clients clients;
+    private final Tracking tracking;
+    private final Pause pause;
+    private final CommitMemory memory;
+    private final Backend backend;
+    private final Lane home;
+    private final Consumer<Lane> onIdle;
+
+    private final Keyspace keyspace;
+    private final Outbox outbox;
+    private final Watches watches = new Watches();
+    private final BlockedClients blocked;
+    private final Publisher publisher;
+    private final CommandTimer timer;
+    private final RoundTimer roundTimer;
+    private final Dispatcher dispatcher;
+    private final Turns turns;
+    private final ExpirySweep sweep;
+
+    /** Whether a round is scheduled, running or being committed. */
+    private boolean busy;
+
+    /** Whether a round has run, and its replies have not been sent. */
+    private boolean committing;
+
+    private boolean sweepDue;
+    private boolean lastRoundSwept;
+    private boolean roundHasEffects;
+    private long roundHeldBytes;
+
+    /**
+     * Creates a lane.
+     *
+     * @param home the server's first lane, or null if this is it
+     * @param onIdle learns that a round has ended, and no other is due
+     */
+    public Lane(
+            Node node,
+            Backend backend,
+            CommitMemory memory,
+            @Nullable Lane home,
+            Consumer<Lane> onIdle) {
+        this.backend = backend;
+        this.memory = memory;
+        this.home = home == null ? this : home;
+        this.onIdle = onIdle;
+        loop = node.loop();
+        clock = node.clock();
+        statistics = node.statistics();
+        failures = node.failures();
+        clients = node.clients();
+        tracking = node.tracking();
+        pause = node.pause();
+
+        // A command may start in an almost full round, and the two must fit into one commit.
+        int commandBytesMax = node.limits().commandBytesMax();
+        long commitBytesMax = backend.committer().bytesMax();
+        long marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
+        long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
+        Cluster cluster = node.cluster();
+        var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
+        int shards = cluster == null ? 0 : cluster.topology().shards().size();
+        keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
+        int bufferBytes = home == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES;
+        var replies = new ReplyBuffer(commandBytesMax, bufferBytes);
+        outbox = new Outbox(this, clients, statistics, replies, home == null);
+
+        blocked = new BlockedClients(this, keyspace, pause, loop);
+        publisher = new Publisher(node.pubSub(), cluster, outbox, home);
+        timer = new CommandTimer(statistics, node.slowLog());
+        roundTimer = new RoundTimer(statistics);
+        var events =
+                new KeyEvents(
+                        keyspace,
+                        outbox,
+                        watches,
+                        blocked,
+                        publisher,
+                        tracking,
+                        statistics,
+                        failures);
+        var savepoints =
+                new Savepoints(
+                        keyspace,
+                        backend,
+                        outbox,
+                        node.acl(),
+                        tracking,
+                        timer,
+                        statistics,
+                        failures);
+        dispatcher = new Dispatcher(this, savepoints, events, node.acl(), pause, statistics);
+        turns =
+                new Turns(
+                        this,
+                        dispatcher,
+                        clients,
+                        failures,
+                        timer,
+                        roundTimer,
+                        node.limits().roundNanosMax(),
+                        roundBytesMax);
+        sweep = new ExpirySweep(keyspace, dispatcher, failures, roundBytesMax);
+    }
+
+    /**
+     * Adds the layout marker to a new keyspace. Nothing is written until {@link #commitLayout}.
+     *
+     * @throws IllegalStateException if the store's reserved buckets hold other data
+     */
+    public void checkLayout() {
+        if (backend.store() != null) {
+            Layout.initialize(keyspace.overlay());
+        }
+    }
+
+    /** Commits what {@link #checkLayout} has added, before the first round. */
+    public void commitLayout() {
+        try {
+            backend.commit(keyspace.overlay().drain(), false).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    @Override
+    public void enqueue(Client client) {
+        turns.add(client);
+        scheduleRound();
+    }
+
+    @Override
+    public void submit(Client client, Consumer<Outbox> job) {
+        client.pin(this);
+        submit(
+                () -> {
+                    client.unpin();
+                    job.accept(outbox);
+                });
+    }
+
+    @Override
+    public boolean isFollower() {
+        return backend.isFollower();
+    }
+
+    public boolean isBusy() {
+        return busy;
+    }
+
+    public boolean isCommitting() {
+        return committing;
+    }
+
+    /**
+     * Delivers a message from another lane or node, in order with the confirmations of
+     * subscriptions. This must be the home lane.
+     *
+     * @param dequeued runs when the message is no longer queued
+     */
+    public void deliver(Cluster.Publication publication, Runnable dequeued) {
+        if (turns.isStopped()) {
+            dequeued.run();
+            return;
+        }
+        submit(
+                () -> {
+                    dequeued.run();
+                    publisher.deliver(publication);
+                });
+    }
+
+    public void scheduleSweep() {
+        sweepDue = true;
+        scheduleRound();
+    }
+
+    public void scheduleRound() {
+        if (!busy) {
+            busy = true;
+            loop.execute(this::runRound);
+        }
+    }
+
+    /** Stops reading the store. The backend must be a follower from now on. */
+    public void detach() {
+        keyspace.overlay().detach();
+        distrustData();
+        scheduleRound();
+    }
+
+    /** Runs no further requests. The current round still commits and replies. */
+    public void stop() {
+        turns.stop();
+    }
+
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    Outbox outbox() {
+        return outbox;
+    }
+
+    Watches watches() {
+        return watches;
+    }
+
+    BlockedClients blocked() {
+        return blocked;
+    }
+
+    Publisher publisher() {
+        return publisher;
+    }
+
+    Executor loop() {
+        return loop;
+    }
+
+    private void submit(Runnable job) {
+        turns.add(job);
+        scheduleRound();
+    }
+
+    private void runRound() {
+        if (!equals(home) && memory.isExhausted()) {
+            memory.postpone(this::runRound);
+            return;
+        }
+        long startNanos = timer.restart();
+        lastRoundSwept = sweepDue && !lastRoundSwept && !turns.isStopped();
+        try {
+            beginRound(clock.read(startNanos));
+            if (lastRoundSwept) {
+                sweepDue = !pause.isActive() && !isFollower() && sweep.run();
+            } else if (turns.run(startNanos)) {
+                statistics.add(Counter.TOTAL_ROUNDS, 1);
+            }
+        } catch (RuntimeException | Error e) {
+            failures.ofCommand(e);
+        } finally {
+            commitRound(); // also if the heap is too full to log the failure
+        }
+    }
+
+    private void beginRound(long clockMillis) {
+        dispatcher.beginRound();
+        keyspace.beginRound(backend.beginRound(clockMillis, this::distrustData));
+        dispatcher.updateExpiry();
+        if (isFollower()) {
+            keyspace.overlay().isolateRound(); // replication changes the store meanwhile
+            blocked.rerouteAll();
+        }
+    }
+
+    /** Discards what clients rely on, because the shard may have changed without any events. */
+    private void distrustData() {
+        watches.invalidateAll();
+        blocked.recheckAll();
+        if (tracking.clientCount() > 0) {
+            home.submit(() -> tracking.invalidateAll(home.outbox));
+        }
+    }
+
+    private void commitRound() {
+        committing = true;
+        roundTimer.beginCommit();
+        roundHeldBytes = outbox.bytes() + keyspace.overlay().bytes();
+        memory.hold(roundHeldBytes);
+        CompletableFuture<@Nullable Void> commit;
+        try {
+            Effects effects = keyspace.overlay().drain();
+            roundHasEffects = !effects.buckets().isEmpty();
+            commit = backend.commit(effects, dispatcher.roundUsedData());
+        } catch (RuntimeException | Error e) {
+            commit = CompletableFuture.<@Nullable Void>failedFuture(e);
+        }
+        var _ =
+                commit.isDone()
+                        ? commit.whenComplete((_, failure) -> afterCommit(failure))
+                        : commit.whenCompleteAsync((_, failure) -> afterCommit(failure), loop);
+    }
+
+    private void afterCommit(@Nullable Throwable failure) {
+        if (failure == null) {
+            endRound(null);
+        } else {
+            backend.afterFailure(failure, this::distrustData, () -> endRound(failure));
+        }
+    }
+
+    private void endRound(@Nullable Throwable failure) {
+        statistics.add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
+        roundTimer.endCommit(roundHasEffects);
+        try {
+            outbox.send(failure == null ? null : backend.errorsOf(failure));
+        } catch (RuntimeException | Error e) {
+            // Some client has lost a reply, and would take the next one for it.
+            clients.all().forEach(clients::kill);
+            failures.ofCommand(e);
+        } finally {
+            outbox.clear();
+            continueAfter(failure);
+        }
+    }
+
+    /** Starts the next round if there is work. */
+    private void continueAfter(@Nullable Throwable failure) {
+        committing = false;
+        memory.release(roundHeldBytes);
+        turns.endRound();
+        if (failure != null && roundHasEffects) {
+            blocked.recheckAll(); // elements that the round had popped are back
+        }
+        sweepDue &= failure == null;
+        busy =
+                turns.hasWork()
+                        || (sweepDue && !turns.isStopped())
+                        || (isFollower() && !blocked.isEmpty());
+        if (busy) {
+            // Unlike execute, this lets the event loop poll its sockets first.
+            var _ = loop.schedule(this::runRound, 0, TimeUnit.MILLISECONDS);
+        } else {
+            onIdle.accept(this);
+        }
+    }
+}

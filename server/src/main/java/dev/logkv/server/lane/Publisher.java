@@ -1,0 +1,82 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.node.PubSub;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Cluster.Publication;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the messages of one lane's rounds to the subscribers on all nodes. They reach this node's
+ * subscribers through the home lane, which also confirms subscriptions, so that no message
+ * overtakes its subscription's confirmation.
+ */
+final class Publisher {
+    private final PubSub pubSub;
+    private final @Nullable Cluster cluster;
+    private final Outbox outbox;
+    private final @Nullable Lane home;
+
+    /** The home lane is null if it is this one. */
+    Publisher(PubSub pubSub, @Nullable Cluster cluster, Outbox outbox, @Nullable Lane home) {
+        this.pubSub = pubSub;
+        this.cluster = cluster;
+        this.outbox = outbox;
+        this.home = home;
+    }
+
+    /** Implements {@link Execution#publish}. */
+    long publish(Call call, Publication publication) {
+        if (cluster != null
+                && (long) publication.channel().length + publication.payload().length
+                        > Publication.BYTES_MAX) {
+            throw new CommandException("ERR a message in a cluster is limited to 3 MiB");
+        }
+        List<PubSub.Audience> audiences = pubSub.audiences(publication);
+        call.keyspace().overlay().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);
+        call.defer(
+                () -> {
+                    if (forward(publication)) {
+                        PubSub.deliver(audiences, publication, outbox);
+                    }
+                });
+        return audiences.stream().mapToLong(audience -> audience.clients().size()).sum();
+    }
+
+    void notify(KeyEvent.Notification event) {
+        for (Publication publication : pubSub.publicationsOf(event)) {
+            if (forward(publication)) {
+                deliver(publication);
+            }
+        }
+    }
+
+    /** Queues a message for its subscribers on this node. */
+    void deliver(Publication publication) {
+        PubSub.deliver(pubSub.audiences(publication), publication, outbox);
+    }
+
+    /**
+     * Passes a message to the other nodes and the home lane after the commit. Returns whether this
+     * lane must deliver it itself. An outbox that is too full to forward a message disconnects its
+     * receivers when it does.
+     */
+    private boolean forward(Publication publication) {
+        Cluster others = cluster;
+        boolean isForwarded =
+                others != null
+                        && outbox.forward(
+                                publication,
+                                committed -> {
+                                    others.publish(committed);
+                                    if (home != null) {
+                                        home.deliver(committed, () -> {});
+                                    }
+                                });
+        return home == null || !isForwarded;
+    }
+}

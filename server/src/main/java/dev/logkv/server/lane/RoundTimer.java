@@ -1,0 +1,61 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.measure.Latencies;
+import dev.logkv.server.measure.Statistics;
+import java.util.Arrays;
+
+/**
+ * Measures the rounds of a lane for the {@link Latencies}. It reads the clock once for a client's
+ * turn and twice for a round, and not at all unless latencies are measured.
+ */
+final class RoundTimer {
+    private final Statistics statistics;
+
+    // For each turn of the round: when its client was queued, and how many requests it ran.
+    private long[] queuedNanos = new long[0];
+    private int[] requests = new int[0];
+    private int turns;
+
+    private long commitNanos;
+
+    RoundTimer(Statistics statistics) {
+        this.statistics = statistics;
+    }
+
+    /** Returns the time at which a client joins the queue. */
+    long nanos() {
+        return statistics.latencies() == null ? 0 : System.nanoTime();
+    }
+
+    void ranTurn(long sinceNanos, int count) {
+        if (count == 0 || statistics.latencies() == null) {
+            return;
+        }
+        if (turns == requests.length) {
+            queuedNanos = Arrays.copyOf(queuedNanos, 2 * turns + 1);
+            requests = Arrays.copyOf(requests, 2 * turns + 1);
+        }
+        queuedNanos[turns] = sinceNanos;
+        requests[turns++] = count;
+    }
+
+    void beginCommit() {
+        commitNanos = nanos();
+    }
+
+    /** Records the round, whose replies are about to be sent. */
+    void endCommit(boolean hasWrites) {
+        Latencies latencies = statistics.latencies();
+        if (latencies == null) {
+            return;
+        }
+        long nanos = System.nanoTime();
+        if (hasWrites) {
+            latencies.commits().record(nanos - commitNanos, 1);
+        }
+        for (int i = 0; i < turns; i++) {
+            latencies.requests().record(nanos - queuedNanos[i], requests[i]);
+        }
+        turns = 0;
+    }
+}

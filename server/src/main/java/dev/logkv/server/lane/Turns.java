@@ -1,0 +1,217 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientState.Queued;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Owner;
+import dev.logkv.server.connection.Request;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.storage.Overlay;
+import java.util.ArrayDeque;
+
+/**
+ * The clients and jobs that wait in a {@link Lane}. It runs as many of them as fit into a round.
+ */
+final class Turns {
+    // A round ends after the command that reaches this number, its size or its time limit.
+    private static final int ROUND_COMMANDS_MAX = 1024;
+
+    // A round with few commands may take longer, so that slow ones share a commit.
+    private static final int FEW_COMMANDS = 8;
+    private static final int FEW_COMMANDS_TIME_FACTOR = 50;
+
+    /** A client with more requests yields to the others after this many. */
+    private static final int TURN_COMMANDS_MAX = 64;
+
+    private final Owner lane;
+    private final Overlay overlay;
+    private final Outbox outbox;
+    private final BlockedClients blocked;
+    private final Dispatcher dispatcher;
+    private final Clients clients;
+    private final Failures failures;
+    private final CommandTimer timer;
+    private final RoundTimer roundTimer;
+    private final long roundNanosMax;
+    private final long roundBytesMax;
+
+    // The lane pins the clients in these two queues.
+    private final ArrayDeque<Client> ready = new ArrayDeque<>();
+    private final ArrayDeque<Client> leaving = new ArrayDeque<>();
+
+    private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
+    private int roundCommands;
+    private long roundStartNanos;
+    private boolean isStopped;
+
+    Turns(
+            Lane lane,
+            Dispatcher dispatcher,
+            Clients clients,
+            Failures failures,
+            CommandTimer timer,
+            RoundTimer roundTimer,
+            long roundNanosMax,
+            long roundBytesMax) {
+        this.lane = lane;
+        this.dispatcher = dispatcher;
+        this.clients = clients;
+        this.failures = failures;
+        this.timer = timer;
+        this.roundTimer = roundTimer;
+        this.roundNanosMax = roundNanosMax;
+        this.roundBytesMax = roundBytesMax;
+        overlay = lane.keyspace().overlay();
+        outbox = lane.outbox();
+        blocked = lane.blocked();
+    }
+
+    void add(Client client) {
+        client.beginQueueing(roundTimer.nanos());
+        client.pin(lane);
+        ready.add(client);
+    }
+
+    void add(Runnable job) {
+        jobs.add(job);
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Returns whether a round would have something to run. */
+    boolean hasWork() {
+        return !jobs.isEmpty()
+                || blocked.mayTimeOut()
+                || (!isStopped && (!ready.isEmpty() || blocked.mayResume()));
+    }
+
+    /** Lets the clients move on that have waited for the round's replies to be sent. */
+    void endRound() {
+        while (!leaving.isEmpty()) {
+            Client client = leaving.remove();
+            client.endTurn();
+            client.unpin();
+            client.wake();
+        }
+    }
+
+    /**
+     * Runs the requests of a round, and returns whether there were any.
+     *
+     * @param startNanos the {@link System#nanoTime} at which the round has started
+     */
+    boolean run(long startNanos) {
+        roundStartNanos = startNanos;
+        roundCommands = 0;
+        runPendingWork();
+        while (!isStopped && !ready.isEmpty() && hasRoom()) {
+            Client client = ready.remove();
+            if (client.state() instanceof Queued(long sinceNanos)) {
+                runTurn(client, sinceNanos);
+            } else {
+                client.unpin(); // it has ended
+            }
+        }
+        return roundCommands > 0;
+    }
+
+    /** Runs what must precede any further request. */
+    private void runPendingWork() {
+        while (!jobs.isEmpty()) {
+            jobs.remove().run();
+        }
+        // After a stop, an element that is popped might not reach its client any more.
+        while (blocked.mayResume() && hasRoom() && !isStopped) {
+            BlockedClients.Resumption next = blocked.next();
+            if (next != null) {
+                resume(next);
+            }
+        }
+        while (blocked.mayTimeOut()) {
+            BlockedClients.Blocked next = blocked.nextTimedOut();
+            dispatcher.timeOut(next.client(), next.request());
+            next.client().wake();
+        }
+    }
+
+    private void resume(BlockedClients.Resumption next) {
+        Client client = next.blocked().client();
+        try {
+            roundCommands++;
+            dispatcher.resume(client, next.blocked().request(), next.key());
+            client.wake();
+        } catch (RuntimeException | Error e) {
+            client.disconnect(failures.ofCommand(e).reply());
+        }
+    }
+
+    private void runTurn(Client client, long queuedNanos) {
+        client.beginTurn();
+        boolean mayHaveMore = true;
+        int earlierCommands = roundCommands;
+        try {
+            int count = 0;
+            do {
+                mayHaveMore = runNext(client);
+                clients.limitInput(client);
+                runPendingWork();
+            } while (mayHaveMore
+                    && ++count < TURN_COMMANDS_MAX
+                    && client.isRunning()
+                    && !client.input().hasPending()
+                    && hasRoom());
+            roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
+        } finally {
+            endTurn(client, mayHaveMore);
+        }
+    }
+
+    /** A pending request is for another lane, or is the next part of one that has just run. */
+    private void endTurn(Client client, boolean mayHaveMore) {
+        boolean moves = client.isRunning() && client.input().hasPending();
+        if (moves && client.output().outbox() != null) {
+            client.beginLeaving();
+            leaving.add(client);
+            return;
+        }
+        client.endTurn();
+        client.unpin();
+        if (moves || mayHaveMore || !client.input().isReading()) {
+            client.wake();
+        }
+    }
+
+    /** Runs a client's next request. Returns false if it has none for this lane now. */
+    private boolean runNext(Client client) {
+        try {
+            Request request = client.nextRequest(lane);
+            if (request == null) {
+                return false;
+            }
+            roundCommands++;
+            dispatcher.dispatch(client, request);
+            if (client.session().isQuitting()) {
+                client.disconnect(null);
+            }
+        } catch (RuntimeException | Error e) {
+            client.disconnect(failures.ofCommand(e).reply());
+        }
+        return true;
+    }
+
+    private boolean hasRoom() {
+        return roundCommands < ROUND_COMMANDS_MAX
+                && (timer.nanos() - roundStartNanos)
+                                / (roundCommands < FEW_COMMANDS ? FEW_COMMANDS_TIME_FACTOR : 1)
+                        < roundNanosMax
+                && overlay.bytes() < roundBytesMax
+                && outbox.bytes() < roundBytesMax;
+    }
+}

@@ -1,0 +1,142 @@
+package dev.logkv.server.measure;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server's counters and gauges. Only the event loop writes them, with opaque stores, which cost
+ * no more than plain ones. Any thread may read them without waiting; two values need not be from
+ * the same point in time. {@code CONFIG RESETSTAT} sets the counters to zero.
+ */
+public final class Statistics {
+
+    /** A count that only grows. Its name in lower case is its field in {@code INFO}. */
+    public enum Counter {
+        TOTAL_CONNECTIONS_RECEIVED,
+        /** Connections that were refused, because of {@code maxclients} or a stop. */
+        REJECTED_CONNECTIONS,
+        TOTAL_COMMANDS_PROCESSED,
+        TOTAL_ERROR_REPLIES,
+        TOTAL_NET_INPUT_BYTES,
+        TOTAL_NET_OUTPUT_BYTES,
+        EXPIRED_KEYS,
+        KEYSPACE_HITS,
+        KEYSPACE_MISSES,
+        /** Clients that were closed because their input or their unread output exceeded a limit. */
+        EVICTED_CLIENTS,
+        /** Rounds that ran at least one command. */
+        TOTAL_ROUNDS,
+        FAILED_COMMITS
+    }
+
+    /** A current value. Its name in lower case is its field in {@code INFO}. */
+    public enum Gauge {
+        CONNECTED_CLIENTS,
+        /** Clients that wait for a key, or for the end of a pause. */
+        BLOCKED_CLIENTS
+    }
+
+    /** A count that is kept for each command. */
+    public enum CommandCounter {
+        /** Executions, including those that failed. */
+        CALLS,
+        /** The time of the executions, including parsing but neither waiting nor the commit. */
+        NANOS,
+        /** Requests that were refused before their execution. */
+        REJECTED_CALLS,
+        FAILED_CALLS
+    }
+
+    private static final int ERROR_CODES_MAX = 128;
+    private static final int COMMAND_COUNTERS = CommandCounter.values().length;
+
+    private final AtomicLongArray counters = new AtomicLongArray(Counter.values().length);
+    private final AtomicLongArray gauges = new AtomicLongArray(Gauge.values().length);
+    private final Map<String, Long> errors = new ConcurrentHashMap<>();
+    private volatile AtomicLongArray commands = new AtomicLongArray(0);
+    private @Nullable Latencies latencies;
+
+    /** Starts to measure latencies, which costs readings of the clock. Call it before the start. */
+    public Latencies measureLatencies() {
+        latencies = new Latencies(new Histogram(), new Histogram());
+        return latencies;
+    }
+
+    /** Returns null unless latencies are measured. */
+    public @Nullable Latencies latencies() {
+        return latencies;
+    }
+
+    public long get(Counter counter) {
+        return counters.getOpaque(indexOf(counter));
+    }
+
+    public long get(Gauge gauge) {
+        return gauges.getOpaque(indexOf(gauge));
+    }
+
+    /** Returns a count of a command. {@link #start} must have been called. */
+    public long get(Command command, CommandCounter counter) {
+        return commands.getOpaque(indexOf(command, counter));
+    }
+
+    /** Returns the number of error replies by their code, such as {@code WRONGTYPE}. */
+    public SortedMap<String, Long> errors() {
+        return new TreeMap<>(errors);
+    }
+
+    /** Sets all counters to zero. Must be called on the event loop. */
+    public void reset() {
+        for (int i = 0; i < counters.length(); i++) {
+            counters.setOpaque(i, 0);
+        }
+        errors.clear();
+        commands = new AtomicLongArray(commands.length());
+    }
+
+    public void start(CommandTable table) {
+        commands = new AtomicLongArray(table.all().size() * COMMAND_COUNTERS);
+    }
+
+    public void add(Counter counter, long amount) {
+        add(counters, indexOf(counter), amount);
+    }
+
+    public void add(Gauge gauge, long amount) {
+        add(gauges, indexOf(gauge), amount);
+    }
+
+    public void add(Command command, CommandCounter counter, long amount) {
+        add(commands, indexOf(command, counter), amount);
+    }
+
+    /** Counts an error reply. The codes are the server's own, so their number is bounded. */
+    public void addError(String reply) {
+        add(Counter.TOTAL_ERROR_REPLIES, 1);
+        String code = reply.split(" ", 2)[0];
+        // A script can return any text as an error.
+        boolean isListed =
+                errors.containsKey(code)
+                        || (errors.size() < ERROR_CODES_MAX && code.matches("\\w{1,32}"));
+        errors.merge(isListed ? code : "ERR", 1L, Long::sum);
+    }
+
+    private static void add(AtomicLongArray values, int index, long amount) {
+        values.setOpaque(index, values.getPlain(index) + amount);
+    }
+
+    private static int indexOf(Command command, CommandCounter counter) {
+        return command.index() * COMMAND_COUNTERS + indexOf(counter);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // an index into an array that is never stored
+    private static int indexOf(Enum<?> constant) {
+        return constant.ordinal();
+    }
+}

@@ -1,0 +1,55 @@
+package dev.logkv.server.measure;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The time of each round. It follows the system clock in both directions, so that one wrong reading
+ * cannot freeze it. A jump is logged, and is accepted only if a second reading confirms it, because
+ * a single reading far in the future would expire keys for good.
+ */
+public final class WallClock {
+    private static final System.Logger LOG = System.getLogger(WallClock.class.getName());
+    private static final long JUMP_MILLIS = 5_000;
+
+    private final InstantSource source;
+    private long lastMillis;
+    private long lastNanos;
+
+    public WallClock(InstantSource source) {
+        this.source = source;
+        lastMillis = source.millis();
+        lastNanos = System.nanoTime();
+    }
+
+    /** Returns the last reading, which every round renews. */
+    public long lastMillis() {
+        return lastMillis;
+    }
+
+    /**
+     * Returns the time in epoch milliseconds.
+     *
+     * @param nanos the current {@link System#nanoTime}
+     */
+    public long read(long nanos) {
+        long expected = lastMillis + TimeUnit.NANOSECONDS.toMillis(nanos - lastNanos);
+        long millis = source.millis();
+        if (Math.abs(millis - expected) > JUMP_MILLIS) {
+            millis = source.millis();
+        }
+        if (Math.abs(millis - expected) > JUMP_MILLIS) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the system clock jumped from "
+                            + Instant.ofEpochMilli(expected)
+                            + " to "
+                            + Instant.ofEpochMilli(millis)
+                            + "; keys expire by the new time");
+        }
+        lastMillis = millis;
+        lastNanos = nanos;
+        return millis;
+    }
+}

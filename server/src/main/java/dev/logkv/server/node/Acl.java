@@ -1,0 +1,169 @@
+package dev.logkv.server.node;
+
+import dev.logkv.server.acl.Denial;
+import dev.logkv.server.acl.User;
+import dev.logkv.server.acl.UserSource;
+import dev.logkv.server.acl.Users;
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Transport;
+import dev.logkv.server.measure.WallClock;
+import dev.logkv.server.resp.CommandException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The server's current users. It authenticates clients, and checks and logs their requests. */
+public final class Acl {
+
+    /** Where a command comes from, which determines the error if it is denied. */
+    public enum Origin {
+        REQUEST,
+        EXEC,
+        SCRIPT
+    }
+
+    private static final System.Logger LOG = System.getLogger(Acl.class.getName());
+
+    private final Clients clients;
+    private final PubSub pubSub;
+    private final WallClock clock;
+    private final Executor loop;
+    private final UserSource source;
+    private final DenialLog log = new DenialLog();
+    private volatile Users users;
+
+    /** The latest reload. The next one follows it, so that an older file cannot win. */
+    private CompletableFuture<?> reloading = CompletableFuture.completedFuture(true);
+
+    Acl(UserSource source, Clients clients, PubSub pubSub, WallClock clock, Executor loop) {
+        this.clients = clients;
+        this.pubSub = pubSub;
+        this.clock = clock;
+        this.loop = loop;
+        this.source = source;
+        users = source.read();
+    }
+
+    /** Returns the current users. Any thread may call this. */
+    public Users users() {
+        return users;
+    }
+
+    /** Returns whether the users come from a file. Any thread may call this. */
+    public boolean hasFile() {
+        return source.hasFile();
+    }
+
+    public DenialLog log() {
+        return log;
+    }
+
+    /** Returns the user of a new connection, or null if it must authenticate. */
+    public @Nullable User initialUser(Transport transport) {
+        return transport.isInProcess() ? User.UNRESTRICTED : users.anonymous();
+    }
+
+    /** Changes a client's user, or fails. An in-process session remains unrestricted. */
+    public void authenticate(Call call, byte[] name, byte[] password) {
+        Client client = Client.of(call);
+        User user = users.authenticate(name, password);
+        if (user == null) {
+            // An unknown name may be a password in the wrong place.
+            User known = users.find(name);
+            record(
+                    client,
+                    new Denial(Denial.Reason.AUTH, call.keyword(0), 0),
+                    Origin.REQUEST,
+                    known == null ? "(unknown)" : known.name());
+            throw new CommandException(
+                    "WRONGPASS invalid username-password pair or user is disabled.");
+        }
+        if (!client.transport().isInProcess()) {
+            client.session().setUser(user);
+        }
+    }
+
+    /** Fails unless a client may run a request, whose arity has been checked. */
+    public void authorize(Client client, Command command, byte[][] request, Origin origin) {
+        User user = client.session().user();
+        if (user == null) {
+            if (!command.has(Flag.NO_AUTH)) {
+                throw new CommandException("NOAUTH Authentication required.");
+            }
+            return;
+        }
+        Denial denial = user.check(command, request);
+        if (denial != null) {
+            record(client, denial, origin, user.name());
+            throw new CommandException(
+                    switch (origin) {
+                        case REQUEST -> denial.reply();
+                        case EXEC -> denial.replyInTransaction();
+                        case SCRIPT -> denial.replyInScript();
+                    });
+        }
+    }
+
+    /**
+     * Reads the file on another thread, and then replaces all users, or none if that fails.
+     *
+     * @param requester is logged out instead of being disconnected, so that it gets its reply
+     */
+    public CompletableFuture<Users> reload(Client requester) {
+        CompletableFuture<Users> result =
+                reloading
+                        .handleAsync(
+                                (_, _) -> source.read(),
+                                task -> Thread.ofVirtual().name("logkv-acl").start(task))
+                        .thenApplyAsync(next -> replace(next, requester), loop);
+        reloading = result;
+        return result;
+    }
+
+    private Users replace(Users next, Client requester) {
+        users = next;
+        for (Client client : clients.active()) {
+            if (!client.session().isAuthenticated() || client.transport().isInProcess()) {
+                continue;
+            }
+            User user = next.find(client.session().userName());
+            if (user != null && user.isEnabled() && keepsSubscriptions(client, user)) {
+                client.session().setUser(user);
+            } else if (client.equals(requester)) {
+                client.session().setUser(null);
+                clients.resetSession(client);
+            } else {
+                clients.kill(client);
+            }
+        }
+        LOG.log(System.Logger.Level.INFO, "reloaded the ACL file");
+        return next;
+    }
+
+    private boolean keepsSubscriptions(Client client, User user) {
+        return Stream.of(pubSub.channels(), pubSub.shardChannels())
+                        .flatMap(kind -> kind.namesOf(client).stream())
+                        .allMatch(channel -> user.maySubscribe(channel, false))
+                && pubSub.patterns().namesOf(client).stream()
+                        .allMatch(pattern -> user.maySubscribe(pattern, true));
+    }
+
+    private void record(Client client, Denial denial, Origin origin, String user) {
+        String context =
+                switch (origin) {
+                    case REQUEST -> client.session().transaction() == null ? "toplevel" : "multi";
+                    case EXEC -> "multi";
+                    case SCRIPT -> "lua";
+                };
+        long now = clock.read(System.nanoTime());
+        log.add(
+                new DenialLog.Event(denial.reason(), context, denial.object(), user),
+                now,
+                ClientDescription.of(client, pubSub, now));
+    }
+}

@@ -1,0 +1,53 @@
+package dev.logkv.server.node;
+
+import dev.logkv.server.acl.Denial;
+import java.util.LinkedHashMap;
+import java.util.stream.Stream;
+
+/** The most recent denials, for {@code ACL LOG}. Repetitions are counted in one entry. */
+public final class DenialLog {
+
+    /**
+     * What was denied to a user.
+     *
+     * @param context {@code toplevel}, {@code multi} or {@code lua}
+     */
+    public record Event(Denial.Reason reason, String context, String object, String user) {}
+
+    /** An event, with the time in epoch milliseconds and the client of its last repetition. */
+    public record Entry(Event event, long count, long millis, String client) {}
+
+    private static final int ENTRIES_MAX = 128;
+    private static final long REPETITION_MILLIS_MAX = 60_000;
+
+    /** A client's description includes names of any length. */
+    private static final int CLIENT_CHARS_MAX = 1 << 10;
+
+    private final LinkedHashMap<Event, Entry> entries = new LinkedHashMap<>();
+
+    DenialLog() {}
+
+    /** Returns the entries, newest first. */
+    public Stream<Entry> entries() {
+        return entries.sequencedValues().reversed().stream();
+    }
+
+    public void clear() {
+        entries.clear();
+    }
+
+    void add(Event event, long now, String client) {
+        Entry earlier = entries.remove(event);
+        boolean repeats = earlier != null && now - earlier.millis() <= REPETITION_MILLIS_MAX;
+        entries.put(
+                event,
+                new Entry(
+                        event,
+                        earlier != null && repeats ? earlier.count() + 1 : 1,
+                        now,
+                        client.substring(0, Math.min(client.length(), CLIENT_CHARS_MAX))));
+        if (entries.size() > ENTRIES_MAX) {
+            entries.pollFirstEntry();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.logkv.server.node;
+
+import dev.logkv.server.acl.UserSource;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Limits;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.WallClock;
+import dev.logkv.server.spi.Cluster;
+import java.time.InstantSource;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all lanes of a server share. It exists for wiring: the constructors of the server
+ * and of a lane take it apart, and give each class only what it uses.
+ *
+ * @param loop the event loop, to which all of this is confined unless a method says otherwise
+ * @param cluster null for a standalone server
+ */
+public record Node(
+        ScheduledExecutorService loop,
+        @Nullable Cluster cluster,
+        Limits limits,
+        WallClock clock,
+        Statistics statistics,
+        SlowLog slowLog,
+        Failures failures,
+        Clients clients,
+        PubSub pubSub,
+        Tracking tracking,
+        Acl acl,
+        Pause pause) {
+
+    public static Node create(
+            ScheduledExecutorService loop,
+            @Nullable Cluster cluster,
+            Limits limits,
+            InstantSource time,
+            UserSource users) {
+        var clock = new WallClock(time);
+        var statistics = new Statistics();
+        var clients = new Clients(limits, statistics, clock);
+        var pubSub = new PubSub(cluster);
+        var tracking = new Tracking(clients, limits.commandBytesMax());
+        clients.onReset(pubSub::unsubscribeAll);
+        clients.onReset(client -> tracking.set(client, null));
+        return new Node(
+                loop,
+                cluster,
+                limits,
+                clock,
+                statistics,
+                new SlowLog(limits.commandBytesMax()),
+                new Failures(),
+                clients,
+                pubSub,
+                tracking,
+                new Acl(users, clients, pubSub, clock, loop),
+                new Pause(loop));
+    }
+}

@@ -1,0 +1,155 @@
+package dev.logkv.server.node;
+
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.resp.Glob;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Cluster.Publication;
+import dev.logkv.server.spi.Topology;
+import dev.logkv.server.storage.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The subscribers of a node, and the encoding of their messages. */
+public final class PubSub {
+
+    /** The subscribers that get the same bytes; the pattern is null for a channel's own. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Audience(String kind, byte @Nullable [] pattern, List<Client> clients) {}
+
+    private static final byte[] LINE_END = Text.bytes("\r\n");
+
+    private final @Nullable Cluster cluster;
+    private final Subscriptions channels = new Subscriptions(true);
+    private final Subscriptions patterns = new Subscriptions(true);
+    private final Subscriptions shardChannels = new Subscriptions(true);
+    private NotificationClasses notifications = NotificationClasses.NONE;
+
+    /** The topology from whose settings the classes were taken. */
+    private @Nullable Topology topology;
+
+    PubSub(@Nullable Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public Subscriptions channels() {
+        return channels;
+    }
+
+    public Subscriptions patterns() {
+        return patterns;
+    }
+
+    public Subscriptions shardChannels() {
+        return shardChannels;
+    }
+
+    /** Returns the classes of keyspace notifications, which a cluster may have in its settings. */
+    @SuppressWarnings("ReferenceEquality") // equals would compare all members and shards
+    public NotificationClasses notifications() {
+        if (cluster != null && cluster.topology() != topology) {
+            topology = cluster.topology();
+            String setting = topology.settings().get("notify-keyspace-events");
+            if (setting != null) {
+                notifications =
+                        Objects.requireNonNullElse(
+                                NotificationClasses.parse(setting), NotificationClasses.NONE);
+            }
+        }
+        return notifications;
+    }
+
+    public void setNotifications(NotificationClasses notifications) {
+        this.notifications = notifications;
+    }
+
+    void unsubscribeAll(Client client) {
+        for (Subscriptions kind : List.of(channels, patterns, shardChannels)) {
+            kind.namesOf(client).forEach(name -> kind.unsubscribe(client, name));
+        }
+    }
+
+    /** Returns the messages that announce an event. There are none if no client can want them. */
+    public List<Publication> publicationsOf(KeyEvent.Notification event) {
+        NotificationClasses classes = notifications();
+        if (!classes.has(event.eventClass())
+                || (cluster == null && channels.isEmpty() && patterns.isEmpty())) {
+            return List.of();
+        }
+        var publications = new ArrayList<Publication>(2);
+        String database = "@" + event.key().database() + "__:";
+        if (classes.has('K')) {
+            byte[] channel = Bytes.concat(Text.bytes("__keyspace" + database), event.key().name());
+            publications.add(new Publication(channel, Text.bytes(event.name()), false));
+        }
+        if (classes.has('E')) {
+            byte[] channel = Text.bytes("__keyevent" + database + event.name());
+            publications.add(new Publication(channel, event.key().name(), false));
+        }
+        return publications;
+    }
+
+    /** Returns the current subscribers of a message. */
+    public List<Audience> audiences(Publication publication) {
+        byte[] channel = publication.channel();
+        return publication.isSharded()
+                ? List.of(new Audience("smessage", null, shardChannels.subscribers(channel)))
+                : audiences(channel);
+    }
+
+    private List<Audience> audiences(byte[] channel) {
+        var audiences = new ArrayList<Audience>();
+        audiences.add(new Audience("message", null, channels.subscribers(channel)));
+        for (Bytes pattern : patterns.names()) {
+            if (Glob.matches(pattern.array(), channel)) {
+                audiences.add(
+                        new Audience(
+                                "pmessage",
+                                pattern.array(),
+                                patterns.subscribers(pattern.array())));
+            }
+        }
+        return audiences;
+    }
+
+    /** Queues a message. Its channel and payload may be large, so they are shared, not copied. */
+    public static void deliver(List<Audience> audiences, Publication publication, Outbox outbox) {
+        byte[] channel = publication.channel();
+        byte[] payload = publication.payload();
+        for (Audience audience : audiences) {
+            if (audience.clients().isEmpty()) {
+                continue;
+            }
+            byte[] pattern = audience.pattern();
+            String kind = "\r\n$" + audience.kind().length() + "\r\n" + audience.kind();
+            if (pattern == null) {
+                outbox.message(
+                        audience.clients(),
+                        header("3" + kind, channel),
+                        channel,
+                        header("", payload),
+                        payload,
+                        LINE_END);
+            } else {
+                outbox.message(
+                        audience.clients(),
+                        header("4" + kind, pattern),
+                        pattern,
+                        header("", channel),
+                        channel,
+                        header("", payload),
+                        payload,
+                        LINE_END);
+            }
+        }
+    }
+
+    /** Ends the preceding element and starts a bulk string. */
+    private static byte[] header(String preceding, byte[] bulk) {
+        return Text.bytes(preceding + "\r\n$" + bulk.length + "\r\n");
+    }
+}

@@ -1,0 +1,66 @@
+package dev.logkv.server.node;
+
+import dev.logkv.LogKV;
+import dev.logkv.Stats;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.storage.Overlay;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stores of a server: its only one, or those of a node's replicas. Thread-safe, but outside the
+ * event loop a replica's store may be closed at any time.
+ */
+public final class Stores {
+    private final @Nullable LogKV standalone;
+    private final List<Replica> replicas = new CopyOnWriteArrayList<>();
+
+    /** Takes the store of a standalone server, or null for a node of a cluster. */
+    public Stores(@Nullable LogKV standalone) {
+        this.standalone = standalone;
+    }
+
+    /** Returns null for a node of a cluster. */
+    public @Nullable LogKV standalone() {
+        return standalone;
+    }
+
+    public List<LogKV> all() {
+        return standalone == null
+                ? replicas().stream().map(Replica::store).toList()
+                : List.of(standalone);
+    }
+
+    /** Returns the attached replicas, by shard. */
+    public List<Replica> replicas() {
+        return replicas.stream().sorted(Comparator.comparingInt(Replica::shard)).toList();
+    }
+
+    public void attach(Replica replica) {
+        replicas.add(replica);
+    }
+
+    public void detach(Replica replica) {
+        replicas.remove(replica);
+    }
+
+    /** Returns the number of keys that a replica has applied. */
+    public static Database.Counts counts(Replica replica) {
+        return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)
+                .database(0)
+                .counts();
+    }
+
+    /** Returns the {@link Stats.TreeStats#compressionRatio} of several stores together. */
+    public static double compressionRatio(List<Stats> stores) {
+        long bytes = stores.stream().mapToLong(stats -> stats.tree().bytes()).sum();
+        long uncompressed =
+                stores.stream().mapToLong(stats -> stats.tree().uncompressedBytes()).sum();
+        return bytes == 0 ? 0 : (double) uncompressed / bytes;
+    }
+}

@@ -1,0 +1,25 @@
+/**
+ * What all lanes of a server share: users, subscriptions, client-side caching, the pause and the
+ * slow log. It is confined to the event loop, except where a method says otherwise, and it calls no
+ * lane. A method that sends something is given the outbox of the running round. These classes are
+ * the only mutable state that two lanes both use, apart from the clients and the statistics.
+ *
+ * <p><b>Nothing here is committed or replicated,</b> so each change must be safe beside a command
+ * that is undone and a commit that fails:
+ *
+ * <ul>
+ *   <li>A change that a later command of the transaction must see, such as a subscription or a
+ *       setting, is made at once and registers its reversal with {@code Execution.onUndo}.
+ *   <li>Any other change, such as a publication or a pause, is deferred until the outermost command
+ *       has succeeded ({@code Call.defer}). An undone command then leaves no trace.
+ *   <li>A failed commit reverses neither. It drops the round's dependent messages, because they
+ *       would announce data that does not exist. It keeps the invalidations of {@link
+ *       dev.logkv.server.node.Tracking}: a needless one costs a read, and a missing one leaves a
+ *       stale cache.
+ * </ul>
+ *
+ * <p><b>Users are immutable.</b> A reload replaces them all in one step on the event loop, so a
+ * command is checked against the old file or the new one, and the HTTP thread needs no lock. A
+ * request that has waited across a reload is checked again.
+ */
+package dev.logkv.server.node;

@@ -1,0 +1,190 @@
+package dev.logkv.server.routing;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Intake;
+import dev.logkv.server.connection.Owner;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request;
+import dev.logkv.server.connection.Request.Answer;
+import dev.logkv.server.connection.Request.Refusal;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Transaction;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.Pause;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ProtocolException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way of every request into a lane: it is parsed, looked up, checked, held during a pause, and
+ * then queued in its transaction or routed. It touches no stored data.
+ */
+public final class Admission implements Intake {
+    private static final Request QUEUED = new Answer(reply -> reply.status("QUEUED"));
+
+    private final CommandTable commands;
+    private final Acl acl;
+    private final Pause pause;
+    private final Statistics statistics;
+    private final Failures failures;
+    private final Owner home;
+    private final @Nullable Router router;
+    private final boolean hasScripts;
+
+    public Admission(
+            CommandTable commands,
+            Acl acl,
+            Pause pause,
+            Statistics statistics,
+            Failures failures,
+            Lanes lanes,
+            boolean hasScripts) {
+        this.commands = commands;
+        this.acl = acl;
+        this.pause = pause;
+        this.statistics = statistics;
+        this.failures = failures;
+        this.hasScripts = hasScripts;
+        home = lanes.home();
+        router = lanes.router();
+    }
+
+    @Override
+    public Owner home() {
+        return home;
+    }
+
+    @Override
+    public @Nullable Pending admit(Client client, @Nullable Owner current) {
+        try {
+            Pending held = client.input().takePending();
+            return held == null ? admitNext(client, current) : readmit(client, held, current);
+        } catch (ProtocolException e) {
+            client.disconnect(e.reply());
+        } catch (RuntimeException | Error e) {
+            client.disconnect(failures.ofCommand(e).reply());
+        }
+        return null;
+    }
+
+    private @Nullable Pending admitNext(Client client, @Nullable Owner current)
+            throws ProtocolException {
+        ClientSession session = client.session();
+        byte[][] arguments = client.input().parse(session.isAuthenticated());
+        if (arguments == null) {
+            if (client.input().hasEnded()) {
+                client.disconnect(null);
+            }
+            return null;
+        }
+        session.beginRequest();
+        Command command;
+        try {
+            command = commands.find(arguments);
+        } catch (CommandException e) {
+            return refuse(client, null, e.reply(), current);
+        }
+        session.setLastCommand(command);
+        return checkAndRoute(client, command, arguments, current);
+    }
+
+    /** Repeats only those steps whose result may have changed while a request was held. */
+    @SuppressWarnings("ReferenceEquality") // a reload replaces every user
+    private @Nullable Pending readmit(Client client, Pending held, @Nullable Owner current) {
+        if (!(held.request() instanceof Run run)) {
+            return held;
+        }
+        // A request that has run on some shards continues on the others.
+        if (run.user() != client.session().user() && run.gather() == null) {
+            return checkAndRoute(client, run.command(), run.arguments(), current);
+        }
+        Owner lane = held.lane();
+        boolean isRouted =
+                lane != null && !pause.isActive() && !(lane.equals(current) && lane.isFollower());
+        return isRouted ? held : route(client, run, current);
+    }
+
+    private @Nullable Pending checkAndRoute(
+            Client client, Command command, byte[][] arguments, @Nullable Owner current) {
+        try {
+            check(client, command, arguments);
+        } catch (CommandException e) {
+            String error =
+                    command.has(Flag.RUNS_TRANSACTION)
+                            ? "EXECABORT Transaction discarded because of: "
+                                    + e.reply().replaceFirst("^ERR ", "")
+                            : e.reply();
+            return refuse(client, command, error, current);
+        }
+        return route(client, new Run(command, arguments, client.session().user()), current);
+    }
+
+    private void check(Client client, Command command, byte[][] arguments) {
+        CommandTable.checkArity(command, arguments);
+        acl.authorize(client, command, arguments, Acl.Origin.REQUEST);
+        if (command.has(Flag.NETWORK_ONLY) && client.transport().isInProcess()) {
+            throw new CommandException("ERR '" + command.name() + "' needs a network connection");
+        }
+        if (command.has(Flag.NEEDS_SCRIPTS) && !hasScripts) {
+            throw new CommandException(
+                    "ERR scripts are disabled; start the server with --scripts to enable them");
+        }
+        ClientSession session = client.session();
+        if (session.isSubscribed() && !session.isResp3() && !command.has(Flag.WHILE_SUBSCRIBED)) {
+            throw new CommandException(
+                    "ERR Can't execute '"
+                            + command.name()
+                            + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+    }
+
+    private @Nullable Pending route(Client client, Run request, @Nullable Owner current) {
+        if (pause.hold(client, request)) {
+            return null;
+        }
+        Command command = request.command();
+        Transaction transaction = client.session().transaction();
+        try {
+            if (transaction == null || command.has(Flag.NOT_QUEUED)) {
+                return router == null
+                        ? new Pending(request, home)
+                        : router.route(client, request, current);
+            }
+            if (router != null) {
+                router.checkQueued(client, request);
+            }
+            transaction.add(command, request.arguments());
+            return new Pending(QUEUED, current == null ? home : current);
+        } catch (CommandException e) {
+            // Only a pipeline continues without knowing that its keys are not watched. Any other
+            // connection may return to a pool, whose next user does not expect an abort.
+            if (command.has(Flag.WATCHES) && client.input().queuedBytes() > 0) {
+                client.session().watched().markDirty();
+            }
+            return refuse(client, command, e.reply(), current);
+        }
+    }
+
+    private Pending refuse(
+            Client client, @Nullable Command command, String error, @Nullable Owner current) {
+        ClientSession session = client.session();
+        Transaction transaction = session.transaction();
+        session.setLastCommand(command);
+        if (command != null) {
+            statistics.add(command, CommandCounter.REJECTED_CALLS, 1);
+        }
+        if (command != null && command.has(Flag.RUNS_TRANSACTION)) {
+            session.endTransaction();
+        } else if (transaction != null) {
+            transaction.fail();
+        }
+        return new Pending(new Refusal(error), current == null ? home : current);
+    }
+}

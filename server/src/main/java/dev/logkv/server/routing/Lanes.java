@@ -1,0 +1,176 @@
+package dev.logkv.server.routing;
+
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.lane.Backend;
+import dev.logkv.server.lane.CommitMemory;
+import dev.logkv.server.lane.Lane;
+import dev.logkv.server.node.Node;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Replica;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@linkplain Lane lanes} of a server, from their start to their stop. A standalone server has
+ * only the <i>home</i> lane, with its store. On a node of a cluster, the home lane has no data, so
+ * its rounds never wait, and each replica has a lane of its own.
+ */
+public final class Lanes {
+    // For how many ticks a node that has handed its shards over still redirects its clients.
+    private static final int REDIRECT_TICKS_MIN = 2;
+    private static final int REDIRECT_TICKS_MAX = 30;
+
+    private record Shard(Lane lane, ReplicaBackend backend) {}
+
+    private final Node node;
+    private final CommitMemory memory;
+    private final Lane home;
+    private final @Nullable Leaders leaders;
+    private final Map<Integer, Shard> shards = new HashMap<>();
+
+    /** Includes the lanes of detached replicas, until they are idle. */
+    private final Set<Lane> all = new LinkedHashSet<>();
+
+    private final Set<Lane> detached = new HashSet<>();
+    private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+    private boolean stopRequested;
+    private int redirectTicks;
+    private boolean stopping;
+
+    /**
+     * Creates the home lane.
+     *
+     * @throws IllegalStateException if the store's reserved buckets hold other data
+     */
+    public Lanes(Node node, Backend homeBackend) {
+        this.node = node;
+        Cluster cluster = node.cluster();
+        leaders = cluster == null ? null : new Leaders(cluster, node.clock());
+        memory = new CommitMemory(node.loop(), node.limits().commandBytesMax());
+        home = new Lane(node, homeBackend, memory, null, this::becameIdle);
+        home.checkLayout();
+        all.add(home);
+        // Blocked clients whose keys became ready during the pause are served then.
+        node.pause().onEnd(() -> all.forEach(Lane::scheduleRound));
+    }
+
+    /** Commits the layout marker of a new keyspace, and starts the periodic work. */
+    public void start() {
+        home.commitLayout();
+        long interval = Lane.SWEEP_INTERVAL_MILLIS;
+        var _ =
+                node.loop()
+                        .scheduleWithFixedDelay(
+                                this::tick, interval, interval, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Runs no further requests. The result completes when the last round has been committed and its
+     * replies have been passed to the transports. A node of a cluster first redirects its clients
+     * for a moment. Any thread may call this.
+     */
+    public CompletableFuture<@Nullable Void> stop() {
+        node.loop()
+                .execute(
+                        () -> {
+                            stopRequested = true;
+                            if (leaders == null || node.clients().active().isEmpty()) {
+                                beginStop();
+                            }
+                        });
+        return stopped;
+    }
+
+    Lane home() {
+        return home;
+    }
+
+    /** Returns a router over these lanes, or null for a standalone server. */
+    @Nullable Router router() {
+        Cluster cluster = node.cluster();
+        return cluster == null || leaders == null
+                ? null
+                : new Router(cluster, this, leaders, node.limits().commandBytesMax());
+    }
+
+    /** Returns the lane of a shard, or null if this node has no replica of it. */
+    @Nullable Lane ofShard(int index) {
+        Shard shard = shards.get(index);
+        return shard == null ? null : shard.lane();
+    }
+
+    void attach(Replica replica) {
+        var backend = new ReplicaBackend(replica, Objects.requireNonNull(leaders), node.failures());
+        var lane = new Lane(node, backend, memory, home, this::becameIdle);
+        if (stopping) {
+            lane.stop();
+        }
+        shards.put(replica.shard(), new Shard(lane, backend));
+        all.add(lane);
+        topologyChanged();
+    }
+
+    /** Stops reading a replica's store. Its lane's remaining requests are routed again. */
+    void detach(Replica replica) {
+        Shard shard = shards.get(replica.shard());
+        if (shard != null && shard.backend().committer().equals(replica)) {
+            shards.remove(replica.shard());
+            detached.add(shard.lane());
+            shard.backend().detach();
+            shard.lane().detach();
+        }
+    }
+
+    /** Lets each lane find out whether it leads, and routes the waiting requests again. */
+    void topologyChanged() {
+        all.forEach(Lane::scheduleRound);
+        Objects.requireNonNull(leaders).retry();
+    }
+
+    private void becameIdle(Lane lane) {
+        if (detached.remove(lane)) {
+            all.remove(lane);
+        }
+        if (stopping && all.stream().noneMatch(Lane::isBusy)) {
+            Clients clients = node.clients();
+            clients.all().stream()
+                    .filter(client -> client.transport().isInProcess())
+                    .forEach(clients::kill);
+            stopped.complete(null);
+        }
+    }
+
+    /** Each round of a sweep also tells a replica's lane whether it still leads. */
+    private void tick() {
+        if (leaders != null) {
+            if (stopRequested
+                    && !stopping
+                    && ++redirectTicks
+                            >= (leaders.hasWaiters() ? REDIRECT_TICKS_MAX : REDIRECT_TICKS_MIN)) {
+                beginStop();
+            }
+            leaders.retry();
+        }
+        if (!stopping) {
+            node.loop().execute(node.clients()::closeIdle); // a failure must not end the ticks
+        }
+        all.forEach(Lane::scheduleSweep);
+    }
+
+    private void beginStop() {
+        stopping = true;
+        node.clients().refuseNew();
+        if (leaders != null) {
+            leaders.stop();
+        }
+        all.forEach(Lane::stop);
+        home.scheduleRound();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.logkv.server.routing;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.lane.Backend;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.NotCommittedException;
+import dev.logkv.server.spi.Replica;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The backend of a replica's lane: whether its rounds lead the shard, and what failures mean. */
+final class ReplicaBackend implements Backend {
+    private final Replica replica;
+    private final Leaders leaders;
+    private final Failures failures;
+    private Replica.@Nullable Lead lead;
+    private boolean attached = true;
+
+    ReplicaBackend(Replica replica, Leaders leaders, Failures failures) {
+        this.replica = replica;
+        this.leaders = leaders;
+        this.failures = failures;
+    }
+
+    /** Makes all later rounds those of a follower, which do not call the replica. */
+    void detach() {
+        attached = false;
+        lead = null;
+    }
+
+    @Override
+    public LogKV store() {
+        return replica.store();
+    }
+
+    @Override
+    public Committer committer() {
+        return replica;
+    }
+
+    @Override
+    public long beginRound(long clockMillis, Runnable distrust) {
+        Replica.Lead previous = lead;
+        lead = null;
+        try {
+            lead = attached ? replica.beginRound(clockMillis) : null;
+        } finally {
+            if (previous != null && (lead == null || lead.epoch() != previous.epoch())) {
+                distrust.run();
+            }
+        }
+        if (lead == null) {
+            return attached ? Math.max(clockMillis, replica.appliedMillis()) : clockMillis;
+        }
+        leaders.served(replica.shard());
+        return lead.millis();
+    }
+
+    @Override
+    public boolean isFollower() {
+        return lead == null;
+    }
+
+    /** A round on which nothing depends needs no entry in the Raft log. */
+    @Override
+    public CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
+        if (effects.buckets().isEmpty() && !usedData) {
+            return CompletableFuture.<@Nullable Void>completedFuture(null);
+        }
+        if (lead == null) {
+            throw new IllegalStateException("a replica that does not lead has written");
+        }
+        return replica.commit(effects);
+    }
+
+    /**
+     * If the round may simply be repeated, this first waits for an election to end, because all
+     * cluster clients follow {@code MOVED}, but few {@code TRYAGAIN}.
+     */
+    @Override
+    public void afterFailure(Throwable failure, Runnable distrust, Runnable endRound) {
+        try {
+            distrust.run();
+        } finally {
+            if (isUndecided(failure)) {
+                endRound.run();
+            } else {
+                leaders.afterElection(replica.shard(), endRound);
+            }
+        }
+    }
+
+    @Override
+    public Function<Outbox.Dependence, String> errorsOf(Throwable failure) {
+        String reason =
+                Failures.unwrap(failure) instanceof NotCommittedException e
+                        ? Text.utf8(String.valueOf(e.getMessage()))
+                        : failures.ofCommit(failure);
+        return dependence -> {
+            if (dependence.wrote() && isUndecided(failure)) {
+                return "UNKNOWN the write may or may not have been applied: " + reason;
+            }
+            String moved =
+                    dependence.slot() == Slots.NONE ? null : leaders.moved(dependence.slot());
+            return moved != null ? moved : "TRYAGAIN the command was not applied: " + reason;
+        };
+    }
+
+    private static boolean isUndecided(Throwable failure) {
+        return !(Failures.unwrap(failure) instanceof NotCommittedException e) || e.isUndecided();
+    }
+}

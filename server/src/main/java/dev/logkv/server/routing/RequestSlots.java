@@ -1,0 +1,70 @@
+package dev.logkv.server.routing;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Transaction;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.resp.CommandException;
+import java.util.List;
+
+/** Finds the slot by which a request is routed. With one shard, any of its slots will do. */
+public final class RequestSlots {
+    private final int shards;
+    private int slot = Slots.NONE;
+
+    private RequestSlots(int shards) {
+        this.shards = shards;
+    }
+
+    /**
+     * Returns the slot of a request, or {@link Slots#NONE}. That of {@code EXEC} is the slot of the
+     * transaction and of the watched keys.
+     *
+     * @throws CommandException if there are several
+     */
+    static int of(ClientSession session, Run request, int shards) {
+        Command command = request.command();
+        var slots = new RequestSlots(shards);
+        Transaction transaction = session.transaction();
+        if (transaction == null || !command.has(Flag.RUNS_TRANSACTION)) {
+            slots.add(command, request.arguments());
+        } else if (!transaction.hasFailed()) {
+            transaction.queue().forEach(queued -> slots.add(queued.command(), queued.request()));
+            session.watched().keys().forEach(key -> slots.add(key.name()));
+        }
+        return slots.slot;
+    }
+
+    /** Returns the slot of a command that a script calls, as above. */
+    public static int of(Command command, byte[][] request, int shards) {
+        var slots = new RequestSlots(shards);
+        slots.add(command, request);
+        return slots.slot;
+    }
+
+    private void add(Command command, byte[][] request) {
+        if (command.route().spansShards() && slot == Slots.NONE) {
+            slot = 0;
+        }
+        List<byte[]> names;
+        try {
+            names = command.keys().keysOf(request);
+        } catch (CommandException _) {
+            return; // The handler rejects the number of keys, with a more specific error.
+        }
+        names.forEach(this::add);
+        if (command.has(Flag.RUNS_SCRIPT) && shards == 1 && slot == Slots.NONE) {
+            slot = 0; // it may use keys that it has not declared
+        }
+    }
+
+    private void add(byte[] name) {
+        if (slot == Slots.NONE) {
+            slot = Slots.of(name);
+        } else if (shards > 1 && Slots.of(name) != slot) {
+            throw CommandException.crossSlot();
+        }
+    }
+}

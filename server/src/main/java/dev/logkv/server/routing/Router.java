@@ -1,0 +1,231 @@
+package dev.logkv.server.routing;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Route;
+import dev.logkv.server.command.ScanOptions;
+import dev.logkv.server.command.Scope;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Gather;
+import dev.logkv.server.connection.Intake;
+import dev.logkv.server.connection.Owner;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request.Answer;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Transaction;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.lane.Lane;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Topology;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Decides where a request runs on a node of a cluster: in which lane, or on which other node. */
+final class Router {
+    private final Cluster cluster;
+    private final Lanes lanes;
+    private final Leaders leaders;
+    private final long gatherBytesMax;
+    private final int shards;
+    private final RandomGenerator random = new SplittableRandom();
+
+    Router(Cluster cluster, Lanes lanes, Leaders leaders, long gatherBytesMax) {
+        this.cluster = cluster;
+        this.lanes = lanes;
+        this.leaders = leaders;
+        this.gatherBytesMax = gatherBytesMax;
+        shards = cluster.topology().shards().size();
+    }
+
+    /**
+     * Returns a request with its lane, or null if its client now waits for a leader.
+     *
+     * @param current see {@link Intake#admit}
+     * @throws CommandException if this node does not serve the request
+     */
+    @Nullable Pending route(Client client, Run request, @Nullable Owner current) {
+        if (request.command().route().spansShards() && shards > 1) {
+            return routeToAllKeys(client, request, current);
+        }
+        int slot = RequestSlots.of(client.session(), request, shards);
+        return slot == Slots.NONE
+                ? new Pending(request, laneWithoutKeys(client, request.command(), current))
+                : routeToSlot(client, request.at(slot, 0), current);
+    }
+
+    /**
+     * Fails unless a transaction may queue a request. Only {@code EXEC} waits for a leader, and
+     * compares the slots of different commands.
+     */
+    void checkQueued(Client client, Run request) {
+        Command command = request.command();
+        if (command.has(Flag.CHANGES_SUBSCRIPTIONS)
+                || (command.route().spansShards() && shards > 1)) {
+            throw CommandException.notInTransaction();
+        }
+        int slot = RequestSlots.of(client.session(), request, shards);
+        String moved = slot == Slots.NONE ? null : leaders.moved(slot);
+        if (moved != null
+                && (lanes.ofShard(shardOf(slot)) == null || !allowsStaleRead(client, command))) {
+            throw new CommandException(moved);
+        }
+    }
+
+    /**
+     * Subscriptions change only in the home lane, which confirms them at once, so that messages
+     * from any lane can rely on them. Other commands stay where they need not wait for long.
+     */
+    private Owner laneWithoutKeys(Client client, Command command, @Nullable Owner current) {
+        boolean stays =
+                command.route() == Route.CURRENT_LANE
+                        || (client.output().outbox() != null
+                                && command.scope() != Scope.KEY
+                                && command.route() != Route.HOME_LANE);
+        return stays && current != null ? current : lanes.home();
+    }
+
+    private @Nullable Pending routeToSlot(Client client, Run request, @Nullable Owner current) {
+        int shard = shardOf(request.slot());
+        Lane lane = lanes.ofShard(shard);
+        if (lane != null && mayServe(lane, lane.equals(current), client, request)) {
+            return new Pending(request, lane);
+        }
+        String moved = leaders.moved(request.slot());
+        if (moved != null) {
+            throw new CommandException(moved);
+        }
+        return awaitLeader(shard, client, request);
+    }
+
+    /** Only a round finds out whether a replica leads, so from outside the lane is just tried. */
+    private boolean mayServe(Lane lane, boolean isInRound, Client client, Run request) {
+        Command command = request.command();
+        if (isInRound) {
+            // A follower does not see keys change, so it could not end a wait.
+            return !lane.isFollower()
+                    || (allowsStaleRead(client, command)
+                            && !command.asksToBlock(request.arguments()));
+        }
+        // The commit of a deposed leader may take long.
+        return !lane.isCommitting()
+                || leaders.moved(request.slot()) == null
+                || allowsStaleRead(client, command);
+    }
+
+    private @Nullable Pending awaitLeader(int shard, Client client, Run request) {
+        leaders.await(shard, client, request);
+        return null;
+    }
+
+    /** Routes a command on all keys to the shards that this node covers, one after the other. */
+    private @Nullable Pending routeToAllKeys(Client client, Run request, @Nullable Owner current) {
+        Gather gather = request.gather();
+        if (gather != null) {
+            return routeNextPart(client, request, gather, current);
+        }
+        Command command = request.command();
+        // No node would cover such a shard, and the merged replies would be wrong.
+        Optional<Topology.Shard> leaderless =
+                cluster.topology().shards().stream()
+                        .filter(shard -> shard.leader() == null && isLocal(shard))
+                        .findFirst();
+        if (leaderless.isPresent()
+                && !(client.session().isReadOnly() && command.has(Flag.READONLY))) {
+            return awaitLeader(leaderless.get().index(), client, request);
+        }
+        List<Integer> covered = coveredSlots(client, command);
+        if (command.route() == Route.BY_CURSOR) {
+            return routeScan(client, request, covered, current);
+        }
+        if (covered.isEmpty()) {
+            return redirectAllKeys(client, request);
+        }
+        var begun = new Gather(command, covered, random, gatherBytesMax);
+        return routeNextPart(client, request.with(begun), begun, current);
+    }
+
+    private @Nullable Pending routeNextPart(
+            Client client, Run request, Gather gather, @Nullable Owner current) {
+        if (!gather.isComplete()) {
+            try {
+                return routeToSlot(client, request.at(gather.slot(), 0), current);
+            } catch (CommandException e) {
+                gather.fail(e.reply());
+            }
+        }
+        return new Pending(new Answer(gather::writeTo), current == null ? lanes.home() : current);
+    }
+
+    private @Nullable Pending routeScan(
+            Client client, Run request, List<Integer> covered, @Nullable Owner current) {
+        long cursor = ScanOptions.cursor(request.arguments()[1]);
+        boolean resumes = cursor != 0 && Database.isCursor(cursor);
+        if (!resumes && covered.isEmpty()) {
+            return redirectAllKeys(client, request);
+        }
+        int slot = resumes ? Database.slotOf(cursor) : covered.getFirst();
+        int next = covered.stream().filter(first -> first > slot).findFirst().orElse(0);
+        return routeToSlot(client, request.at(slot, next), current);
+    }
+
+    /**
+     * Redirects to any leader, or waits for one. No lane may run the request for its shard alone.
+     */
+    private @Nullable Pending redirectAllKeys(Client client, Run request) {
+        for (Topology.Shard shard : cluster.topology().shards()) {
+            String moved = leaders.moved(shard.firstSlot());
+            if (moved != null) {
+                throw new CommandException(moved);
+            }
+        }
+        return awaitLeader(0, client, request);
+    }
+
+    /** Returns the first slots of the shards that this node leads, or else may read. */
+    private List<Integer> coveredSlots(Client client, Command command) {
+        Topology topology = cluster.topology();
+        List<Integer> led = firstSlots(topology, shard -> topology.self().equals(shard.leader()));
+        return led.isEmpty() && allowsStaleRead(client, command)
+                ? firstSlots(topology, this::isLocal)
+                : led;
+    }
+
+    private static List<Integer> firstSlots(Topology topology, Predicate<Topology.Shard> filter) {
+        return topology.shards().stream().filter(filter).map(Topology.Shard::firstSlot).toList();
+    }
+
+    /** A replica that does not lead sees no events, so it cannot serve watched keys. */
+    private boolean allowsStaleRead(Client client, Command command) {
+        ClientSession session = client.session();
+        Transaction transaction = session.transaction();
+        if (!session.isReadOnly()) {
+            // Clients such as Jedis scan the replicas too, and do not follow a redirection there.
+            return command.route() == Route.BY_CURSOR && transaction == null && onlyFollows();
+        }
+        return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
+                ? session.watched().keys().isEmpty()
+                        && transaction.queue().stream()
+                                .noneMatch(queued -> queued.command().mayWrite())
+                : command.has(Flag.READONLY);
+    }
+
+    private boolean onlyFollows() {
+        return cluster.topology().shards().stream()
+                .allMatch(shard -> leaders.moved(shard.firstSlot()) != null);
+    }
+
+    private boolean isLocal(Topology.Shard shard) {
+        return lanes.ofShard(shard.index()) != null;
+    }
+
+    private int shardOf(int slot) {
+        return cluster.topology().shardOf(slot).index();
+    }
+}

@@ -1,0 +1,128 @@
+package dev.logkv.server.script;
+
+import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.NotificationClasses;
+import dev.logkv.server.node.PubSub;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.spi.Interpreter;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** One run of a script: its input, and the commands that it calls inside its own. */
+final class ScriptInvocation implements Interpreter.Invocation {
+    /** The estimated heap overhead of an event. */
+    private static final int EVENT_BYTES = 48;
+
+    private final ScriptRules rules;
+    private final PubSub pubSub;
+    private final Call call;
+    private final Execution execution;
+    private final List<byte[]> keys;
+    private final List<byte[]> arguments;
+    private final boolean readOnly;
+    private final ReplyBuffer replies;
+
+    ScriptInvocation(
+            ScriptRules rules,
+            PubSub pubSub,
+            Call call,
+            List<byte[]> keys,
+            List<byte[]> arguments,
+            boolean readOnly,
+            ReplyBuffer replies) {
+        this.rules = rules;
+        this.pubSub = pubSub;
+        this.call = call;
+        this.execution = Execution.of(call);
+        this.keys = keys;
+        this.arguments = arguments;
+        this.readOnly = readOnly;
+        this.replies = replies;
+    }
+
+    @Override
+    public List<byte[]> keys() {
+        return keys;
+    }
+
+    @Override
+    public List<byte[]> arguments() {
+        return arguments;
+    }
+
+    @Override
+    public boolean isResp3() {
+        return call.reply().isResp3();
+    }
+
+    @Override
+    public ByteBuffer call(byte[][] request, boolean resp3) {
+        return answer(
+                resp3,
+                () -> {
+                    Command command =
+                            rules.find(request, "ERR Unknown Redis command called from script");
+                    rules.check(command, request, readOnly, execution.slot());
+                    int eventCount = call.keyspace().events().size();
+                    execution.runNested(command, request, replies, Acl.Origin.SCRIPT);
+                    retainEvents(eventCount, command, request);
+                });
+    }
+
+    @Override
+    public ByteBuffer mayCall(byte[][] request) {
+        return answer(
+                false,
+                () -> {
+                    Command command =
+                            rules.find(
+                                    request, "ERR Invalid command passed to redis.acl_check_cmd()");
+                    User user = execution.client().session().user();
+                    replies.integer(user != null && user.check(command, request) == null);
+                });
+    }
+
+    /** Returns what an action writes, or its ordinary error. */
+    private ByteBuffer answer(boolean resp3, Runnable action) {
+        replies.truncate(0);
+        replies.begin(resp3);
+        try {
+            action.run();
+        } catch (CommandException e) {
+            if (e.abortsTransaction()) {
+                throw e;
+            }
+            replies.truncate(0);
+            replies.error(e.reply());
+        }
+        return ByteBuffer.wrap(replies.backingArray(), 0, replies.position());
+    }
+
+    /** Events wait until the script has ended, and a loop can cause any number, even by reading. */
+    private void retainEvents(int from, Command command, byte[][] request) {
+        List<KeyEvent> events = call.keyspace().events();
+        NotificationClasses enabled = pubSub.notifications();
+        events.subList(from, events.size())
+                .removeIf(
+                        event ->
+                                event instanceof KeyEvent.Notification n
+                                        && !enabled.has(n.eventClass()));
+        long bytes = command.has(Flag.PUBLISHES) ? RequestParser.heapBytes(request) : 0;
+        for (int i = from; i < events.size(); i++) {
+            bytes += EVENT_BYTES;
+            if (events.get(i) instanceof KeyEvent.Modified(Key key)) {
+                bytes += key.name().length;
+            }
+        }
+        call.keyspace().overlay().retain(bytes);
+    }
+}

@@ -1,0 +1,204 @@
+package dev.logkv.server.script;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.PubSub;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.ScriptException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's compiled scripts, by SHA-1. Those from {@code SCRIPT LOAD} stay until they are
+ * flushed. Those that only {@code EVAL} has brought are evicted, least recently used first, so that
+ * a client that generates its scripts cannot exhaust the memory.
+ */
+public final class Scripts {
+    private static final int EVICTABLE_MAX = 1000;
+
+    /** The estimated memory of a compiled script, besides that for the length of its source. */
+    private static final int SCRIPT_BYTES = 1024;
+
+    private record Compiled(Interpreter.Script script, ScriptHeader header, long bytes) {}
+
+    private final Interpreter interpreter;
+    private final ScriptRules rules;
+    private final PubSub pubSub;
+    private final Statistics statistics;
+    private final Failures failures;
+    private final long bytesMax;
+    private final Map<String, Compiled> loaded = new HashMap<>();
+    private final SequencedMap<String, Compiled> evictable = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Takes the reply to each command that a script calls. */
+    private final ReplyBuffer replies;
+
+    private long loadedBytes;
+    private long evictableBytes;
+
+    /** The limit applies to the loaded scripts, to the others, and to a nested reply. */
+    public Scripts(
+            Interpreter interpreter,
+            ScriptRules rules,
+            PubSub pubSub,
+            Statistics statistics,
+            Failures failures,
+            int bytesMax) {
+        this.interpreter = interpreter;
+        this.rules = rules;
+        this.pubSub = pubSub;
+        this.statistics = statistics;
+        this.failures = failures;
+        this.bytesMax = bytesMax;
+        replies = new ReplyBuffer(bytesMax, 64 << 10);
+    }
+
+    /** Compiles a script unless it is known, and returns its SHA-1. It may be evicted later. */
+    public String add(byte[] source) {
+        String sha = sha1(source);
+        if (find(sha) == null) {
+            Compiled compiled = compile(sha, source);
+            while (!evictable.isEmpty()
+                    && (evictable.size() >= EVICTABLE_MAX
+                            || evictableBytes + compiled.bytes() > bytesMax)) {
+                Compiled oldest = evictable.pollFirstEntry().getValue();
+                evictableBytes -= oldest.bytes();
+                oldest.script().close();
+            }
+            evictable.put(sha, compiled);
+            evictableBytes += compiled.bytes();
+        }
+        return sha;
+    }
+
+    /** Like {@link #add}, but the script stays until the next {@link #flush}. */
+    public String load(byte[] source) {
+        String sha = add(source);
+        Compiled compiled = evictable.get(sha);
+        if (compiled != null) {
+            if (loadedBytes + compiled.bytes() > bytesMax) {
+                throw new CommandException(
+                        String.format(
+                                Locale.ROOT,
+                                "OOM the loaded scripts would exceed the limit of %,d bytes. Pass values as arguments, and free the scripts with SCRIPT FLUSH",
+                                bytesMax));
+            }
+            evictable.remove(sha);
+            evictableBytes -= compiled.bytes();
+            loaded.put(sha, compiled);
+            loadedBytes += compiled.bytes();
+        }
+        return sha;
+    }
+
+    /** Returns whether a script is known, by its SHA-1 in lower case. */
+    public boolean has(String sha) {
+        return loaded.containsKey(sha) || evictable.containsKey(sha);
+    }
+
+    public void flush() {
+        for (Map<String, Compiled> scripts : List.of(loaded, evictable)) {
+            scripts.values().forEach(compiled -> compiled.script().close());
+            scripts.clear();
+        }
+        loadedBytes = 0;
+        evictableBytes = 0;
+    }
+
+    public int count() {
+        return loaded.size() + evictable.size();
+    }
+
+    /** Returns the native memory of the interpreter. */
+    public long usedBytes() {
+        return interpreter.usedBytes();
+    }
+
+    /**
+     * Runs a script as the handler of a command, and writes its reply. As in Redis, the writes of a
+     * script that ends with an error are kept. Only a limit or a failure of the store undoes them.
+     */
+    public void run(Call call, String sha, List<byte[]> keys, List<byte[]> arguments) {
+        Compiled compiled = find(sha);
+        if (compiled == null) {
+            throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
+        }
+        ScriptHeader header = compiled.header();
+        boolean readOnly = call.command().has(Flag.READONLY);
+        if (header.noCluster() && call.keyspace().isClustered()) {
+            throw new CommandException(
+                    "ERR Can not run script on cluster, 'no-cluster' flag is set.");
+        }
+        if (readOnly && header.declaresWrites()) {
+            throw new CommandException(
+                    "ERR Can not execute a script with write flag using *_ro command.");
+        }
+        var invocation =
+                new ScriptInvocation(
+                        rules,
+                        pubSub,
+                        call,
+                        keys,
+                        arguments,
+                        readOnly || header.noWrites(),
+                        replies);
+        Client client = Client.of(call);
+        Runnable restoreSession = client.session().save();
+        try {
+            writeReply(call, compiled.script().run(invocation));
+        } catch (ScriptException e) {
+            failures.logAbort(sha, client, e);
+            throw CommandException.abort(String.valueOf(e.getMessage()));
+        } finally {
+            restoreSession.run(); // a script's SELECT does not outlast it
+            replies.clear();
+        }
+    }
+
+    private void writeReply(Call call, byte[] reply) {
+        call.reply().encoded(reply);
+        if (reply[0] == '-') {
+            statistics.addError(Text.excerpt(reply).substring(1).stripTrailing());
+            statistics.add(call.command(), Statistics.CommandCounter.FAILED_CALLS, 1);
+        }
+    }
+
+    private @Nullable Compiled find(String sha) {
+        Compiled compiled = loaded.get(sha);
+        return compiled != null ? compiled : evictable.get(sha);
+    }
+
+    private Compiled compile(String sha, byte[] source) {
+        ScriptHeader header = ScriptHeader.of(source);
+        try {
+            return new Compiled(
+                    interpreter.compile(sha, header.code(source)),
+                    header,
+                    (long) source.length + SCRIPT_BYTES);
+        } catch (ScriptException e) {
+            throw new CommandException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String sha1(byte[] source) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(source));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JVM has SHA-1", e);
+        }
+    }
+}

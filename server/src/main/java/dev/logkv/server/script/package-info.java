@@ -1,0 +1,11 @@
+/**
+ * Scripts: the cache of compiled scripts, and the commands that a running one calls. It is confined
+ * to the event loop. The interpreter itself is behind {@link dev.logkv.server.spi.Interpreter}.
+ *
+ * <p>Each {@code redis.call} is a command nested in the script's own, with its own savepoint and
+ * permission check. A script's writes are therefore ordinary effects of one round. They commit
+ * atomically, replicas never run Lua, and a script need not be deterministic. A script that exceeds
+ * a limit is undone with the outer savepoint, which is why the server can abort one that has
+ * written and never replies {@code BUSY}.
+ */
+package dev.logkv.server.script;
