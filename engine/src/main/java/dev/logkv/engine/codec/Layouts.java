@@ -16,6 +16,10 @@ public final class Layouts {
     public static final ValueLayout.OfLong U64 =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+    /** Accesses four bytes of a {@code byte[]} as an int, at any alignment. */
+    public static final VarHandle U32_IN_ARRAY =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
     /** Accesses eight bytes of a {@code byte[]} as a long, at any alignment. */
     public static final VarHandle U64_IN_ARRAY =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -3,26 +3,34 @@ package dev.logkv.engine.codec;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The LEB128 encoding of integers from 0 to 2^31 - 1 in one to five bytes. Each byte holds seven
- * bits, least significant first, and all but the last have the top bit set. The shortest encoding
- * is always used, so the value determines the length.
+ * The LEB128 encoding of integers from 0 to 2^63 - 1. Each byte holds seven bits, least significant
+ * first, and all but the last have the top bit set. The shortest encoding is always used, so the
+ * value determines the length.
+ *
+ * <p>There are two readers, because their values differ. An {@code int} is a length or an id, which
+ * usually takes one byte. A {@code long} is a sequence number, which usually takes several.
  */
 public final class Varint {
 
-    /** The maximum encoded length, in bytes. */
+    /** The maximum encoded length of an {@code int}, in bytes. */
     public static final int BYTES_MAX = 5;
+
+    /** The maximum encoded length of a {@code long}, in bytes. */
+    public static final int LONG_BYTES_MAX = 9;
+
+    private static final long TOP_BITS = 0x8080808080808080L;
 
     private Varint() {}
 
     /** Returns the encoded length of a value. */
-    public static int bytes(int value) {
+    public static int bytes(long value) {
         // 7 bits a byte: ceil(bits / 7), with one byte for zero.
-        return (38 - Integer.numberOfLeadingZeros(value | 1)) / 7;
+        return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     /** Writes a value and returns the index after it. */
-    public static int write(byte[] target, int index, int value) {
-        int rest = value;
+    public static int write(byte[] target, int index, long value) {
+        long rest = value;
         int at = index;
         while (rest > 0x7f) {
             target[at++] = (byte) (rest | 0x80);
@@ -33,8 +41,8 @@ public final class Varint {
     }
 
     /** Writes a value and returns the offset after it. */
-    public static long write(MemorySegment target, long offset, int value) {
-        int rest = value;
+    public static long write(MemorySegment target, long offset, long value) {
+        long rest = value;
         long at = offset;
         while (rest > 0x7f) {
             target.set(Layouts.U8, at++, (byte) (rest | 0x80));
@@ -45,23 +53,46 @@ public final class Varint {
     }
 
     /**
-     * Reads a value from validated bytes. The result is never negative, even if they are corrupt.
+     * Reads an {@code int} from validated bytes. The result is never negative, even if they are
+     * corrupt.
      */
     public static int read(MemorySegment source, long offset) {
         byte first = source.get(Layouts.U8, offset);
-        return first >= 0 ? first : readLong(source, offset, first);
+        return first >= 0
+                ? first
+                : (int) readRest(source, offset, first, BYTES_MAX) & Integer.MAX_VALUE;
     }
 
-    private static int readLong(MemorySegment source, long offset, byte first) {
-        int value = first & 0x7f;
-        for (int i = 1; i < BYTES_MAX; i++) {
-            byte next = source.get(Layouts.U8, offset + i);
-            value |= (next & 0x7f) << (7 * i);
-            if (next >= 0) {
-                break;
+    /**
+     * Reads a {@code long} from validated bytes. It uses one eight-byte access where possible,
+     * because the bounds and liveness checks of each segment access cost more than the decoding.
+     */
+    public static long readLong(MemorySegment source, long offset) {
+        if (offset <= source.byteSize() - Long.BYTES) {
+            long word = source.get(Layouts.U64, offset);
+            long lasts = ~word & TOP_BITS;
+            if (lasts != 0) {
+                return packed(word & (lasts ^ (lasts - 1)) & ~TOP_BITS);
             }
         }
-        return value & Integer.MAX_VALUE;
+        return readBytes(source, offset);
+    }
+
+    /** Returns the encoded length of the validated value at an offset, without decoding it. */
+    public static int bytesAt(MemorySegment source, long offset) {
+        if (offset <= source.byteSize() - Long.BYTES) {
+            long lasts = ~source.get(Layouts.U64, offset) & TOP_BITS;
+            if (lasts != 0) {
+                return Long.numberOfTrailingZeros(lasts) / Byte.SIZE + 1;
+            }
+        }
+        return bytes(readBytes(source, offset));
+    }
+
+    /** Like {@link #readLongChecked}, and also -1 for a value that exceeds an {@code int}. */
+    public static int readChecked(MemorySegment source, long offset, long end) {
+        long value = readLongChecked(source, offset, Math.min(end, offset + BYTES_MAX));
+        return value <= Integer.MAX_VALUE ? (int) value : -1;
     }
 
     /**
@@ -70,16 +101,40 @@ public final class Varint {
      * @param end the exclusive end offset of the input
      * @return the value, or -1 if no valid, shortest encoding ends within the input
      */
-    public static int readChecked(MemorySegment source, long offset, long end) {
+    public static long readLongChecked(MemorySegment source, long offset, long end) {
         long value = 0;
-        for (int i = 0; i < BYTES_MAX && offset + i < end; i++) {
+        for (int i = 0; i < LONG_BYTES_MAX && offset + i < end; i++) {
             byte next = source.get(Layouts.U8, offset + i);
-            value |= (long) (next & 0x7f) << (7 * i);
+            value |= (next & 0x7fL) << (7 * i);
             if (next >= 0) {
                 boolean shortest = i == 0 || next != 0;
-                return shortest && value <= Integer.MAX_VALUE ? (int) value : -1;
+                return shortest ? value : -1;
             }
         }
         return -1;
+    }
+
+    /** Packs the low seven bits of each of eight bytes into 56 contiguous bits. */
+    private static long packed(long groups) {
+        long pairs = (groups & 0x007f007f007f007fL) | ((groups & 0x7f007f007f007f00L) >>> 1);
+        long fours = (pairs & 0x00003fff00003fffL) | ((pairs & 0x3fff00003fff0000L) >>> 2);
+        return (fours & 0x0fffffffL) | ((fours & 0x0fffffff00000000L) >>> 4);
+    }
+
+    private static long readBytes(MemorySegment source, long offset) {
+        byte first = source.get(Layouts.U8, offset);
+        return first >= 0 ? first : readRest(source, offset, first, LONG_BYTES_MAX);
+    }
+
+    private static long readRest(MemorySegment source, long offset, byte first, int bytesMax) {
+        long value = first & 0x7f;
+        for (int i = 1; i < bytesMax; i++) {
+            byte next = source.get(Layouts.U8, offset + i);
+            value |= (next & 0x7fL) << (7 * i);
+            if (next >= 0) {
+                break;
+            }
+        }
+        return value;
     }
 }

@@ -4,9 +4,6 @@ import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -19,9 +16,6 @@ import java.util.zip.CRC32C;
  * A record longer than the array passes through it in chunks.
  */
 public final class RecordEncoder {
-
-    private static final VarHandle INT =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** The longest record that is encoded in a single chunk, in bytes. */
     static final int WHOLE_BYTES_MAX = 128 << 10;
@@ -97,10 +91,10 @@ public final class RecordEncoder {
             int sequenceDelta,
             int timeDelta,
             int durableDistance) {
-        INT.set(bytes, RecordFormat.LENGTH, (int) recordBytes());
-        INT.set(bytes, RecordFormat.SEQUENCE_DELTA, sequenceDelta);
-        INT.set(bytes, RecordFormat.TIME_DELTA, timeDelta);
-        INT.set(bytes, RecordFormat.DURABLE_DISTANCE, durableDistance);
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.LENGTH, (int) recordBytes());
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.SEQUENCE_DELTA, sequenceDelta);
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.TIME_DELTA, timeDelta);
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.DURABLE_DISTANCE, durableDistance);
         int copied = Math.min(bodyBytes, bytes.length - headBytes);
         System.arraycopy(body, 0, bytes, headBytes, copied);
         int filled = headBytes + copied;
@@ -109,10 +103,10 @@ public final class RecordEncoder {
         int checksum;
         if (copied == bodyBytes) {
             checksum = checksum(crc.getValue(), seed, offset);
-            INT.set(bytes, RecordFormat.CHECKSUM, checksum);
+            Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.CHECKSUM, checksum);
             copyOut(filled, target, targetOffset);
         } else {
-            INT.set(bytes, RecordFormat.CHECKSUM, 0);
+            Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.CHECKSUM, 0);
             copyOut(filled, target, targetOffset);
             copyRest(copied, target, targetOffset + filled);
             checksum = checksum(crc.getValue(), seed, offset);

@@ -96,7 +96,7 @@ public final class RecordVerifier implements LogVerifier {
         CRC32C crc = new CRC32C();
         int at = 0;
         while (count - at >= RecordFormat.HEADER_BYTES) {
-            int length = intAt(chunk, at + RecordFormat.LENGTH);
+            int length = (int) Layouts.U32_IN_ARRAY.get(chunk, at + RecordFormat.LENGTH);
             if (length < RecordFormat.HEADER_BYTES || length > count - at) {
                 break;
             }
@@ -104,19 +104,12 @@ public final class RecordVerifier implements LogVerifier {
             crc.update(chunk, at + RecordFormat.LENGTH, length - RecordFormat.LENGTH);
             int sum = (int) crc.getValue();
             int actual = RecordEncoder.checksum(sum, seed, offset + at);
-            if (actual != intAt(chunk, at + RecordFormat.CHECKSUM)) {
+            if (actual != (int) Layouts.U32_IN_ARRAY.get(chunk, at + RecordFormat.CHECKSUM)) {
                 break;
             }
             at += length;
         }
         return at;
-    }
-
-    private static int intAt(byte[] bytes, int at) {
-        return (bytes[at] & 0xFF)
-                | (bytes[at + 1] & 0xFF) << 8
-                | (bytes[at + 2] & 0xFF) << 16
-                | bytes[at + 3] << 24;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
@@ -144,7 +144,7 @@ final class BlockCursor {
     }
 
     long sequence() {
-        return Varlong.read(bytes, entry);
+        return Varint.readLong(bytes, entry);
     }
 
     /** Returns the offset of the current entry within its block. */

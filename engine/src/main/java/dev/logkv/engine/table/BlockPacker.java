@@ -3,7 +3,6 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.codec.Varlong;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -37,7 +36,7 @@ final class BlockPacker {
      * @return the new length of the block, or -1 if it is unchanged
      */
     int compress(MemorySegment buffer, long start, int dataBytes, int entries) {
-        reserve(dataBytes + entries * Varlong.BYTES_MAX);
+        reserve(dataBytes + entries * Varint.LONG_BYTES_MAX);
         MemorySegment.copy(buffer, Layouts.U8, start, plain, 0, dataBytes);
         int headsBytes = 0;
         int keysBytes = 0;
@@ -47,8 +46,8 @@ final class BlockPacker {
         int previousKeyEnd = 0;
         int at = 0;
         for (int i = 0; i < entries; i++) {
-            long sequence = Varlong.read(buffer, start + at);
-            int head = at + Varlong.bytes(sequence);
+            long sequence = Varint.readLong(buffer, start + at);
+            int head = at + Varint.bytes(sequence);
             operation.at(buffer, start + head);
             int key = (int) (operation.keyOffset() - start);
             int value = key + operation.keyBytes();
@@ -56,7 +55,7 @@ final class BlockPacker {
             int differs = Arrays.mismatch(plain, previousKey, previousKeyEnd, plain, key, value);
             int shared = differs < 0 ? value - key : differs;
 
-            headsBytes = Varlong.write(packed, headsBytes, PackedBlock.delta(previous, sequence));
+            headsBytes = Varint.write(packed, headsBytes, PackedBlock.delta(previous, sequence));
             headsBytes = append(head, key, packed, headsBytes);
             keysBytes = append(key + shared, value, keys, Varint.write(keys, keysBytes, shared));
             valuesBytes = append(value, at, values, valuesBytes);

@@ -2,7 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public final class CompressionTrial {
      * @param offset the offset of the value in that memory
      */
     public boolean shrinksInTable(Operation operation, MemorySegment bytes, long offset) {
-        long blockBytes = Varlong.BYTES_MAX + operation.wholeBytes() + EntryLayout.OFFSET_BYTES;
+        long blockBytes = Varint.LONG_BYTES_MAX + operation.wholeBytes() + EntryLayout.OFFSET_BYTES;
         return blockBytes <= IndexLayout.COMPRESSED_BYTES_MAX
                 && shrinks(bytes, offset, operation.valueBytes());
     }

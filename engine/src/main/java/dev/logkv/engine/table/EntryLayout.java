@@ -2,7 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
@@ -23,13 +23,13 @@ final class EntryLayout {
 
     /** Returns the offset of an entry's operation. */
     static long operation(MemorySegment bytes, long entry) {
-        return entry + Varlong.bytesAt(bytes, entry);
+        return entry + Varint.bytesAt(bytes, entry);
     }
 
     /** Positions a view at the operation of an entry, and returns its sequence number. */
     static long read(MemorySegment bytes, long entry, Operation view) {
-        long sequence = Varlong.read(bytes, entry);
-        view.at(bytes, entry + Varlong.bytes(sequence));
+        long sequence = Varint.readLong(bytes, entry);
+        view.at(bytes, entry + Varint.bytes(sequence));
         return sequence;
     }
 
@@ -63,8 +63,8 @@ final class EntryLayout {
 
     /** Returns the end offset of an entry, or -1 if the bytes are not a valid entry. */
     static long endChecked(MemorySegment bytes, long entry, long end) {
-        long sequence = Varlong.readChecked(bytes, entry, end);
-        long operation = entry + Varlong.bytes(sequence);
+        long sequence = Varint.readLongChecked(bytes, entry, end);
+        long operation = entry + Varint.bytes(sequence);
         return sequence < 0 || operation >= end
                 ? -1
                 : Operation.tabledEndChecked(bytes, operation, end);

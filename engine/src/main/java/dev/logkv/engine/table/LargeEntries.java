@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.ValuePointer;
@@ -90,11 +90,11 @@ final class LargeEntries {
         boolean hasValue = OperationKind.isPut(operation.kind());
         byte kind = hasValue ? OperationKind.separated(operation.kind()) : operation.kind();
         int pointer =
-                Varlong.bytes(head.sequence()) + operation.headBytes(kind) + operation.keyBytes();
+                Varint.bytes(head.sequence()) + operation.headBytes(kind) + operation.keyBytes();
         byte[] stub =
                 new byte[pointer + (hasValue ? ValuePointer.BYTES : 0) + EntryLayout.OFFSET_BYTES];
         MemorySegment bytes = MemorySegment.ofArray(stub);
-        operation.writeHead(bytes, Varlong.write(bytes, 0, head.sequence()), kind);
+        operation.writeHead(bytes, Varint.write(bytes, 0, head.sequence()), kind);
         if (hasValue) {
             DeferredValue.write(bytes, pointer, table, block);
         }

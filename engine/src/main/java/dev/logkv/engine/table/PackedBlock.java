@@ -2,7 +2,6 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.codec.Varlong;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import java.lang.foreign.MemorySegment;
@@ -180,7 +179,7 @@ final class PackedBlock {
         while (next()) {
             plain[offsets++] = (byte) to;
             plain[offsets++] = (byte) (to >>> Byte.SIZE);
-            to = Varlong.write(plain, to, sequence);
+            to = Varint.write(plain, to, sequence);
             int key = append(header, headerEnd, plain, to);
             System.arraycopy(plain, previousKey, plain, key, sharedBytes);
             to = append(suffix, suffixEnd, plain, key + sharedBytes);
@@ -203,7 +202,7 @@ final class PackedBlock {
         int dataBytes = 0;
         while (next()) {
             entries++;
-            dataBytes += Varlong.bytes(sequence) + EntryLayout.OFFSET_BYTES;
+            dataBytes += Varint.bytes(sequence) + EntryLayout.OFFSET_BYTES;
             dataBytes += headerEnd - header + keyBytes + valueEnd - value;
             require(dataBytes <= IndexLayout.COMPRESSED_BYTES_MAX);
         }
@@ -227,7 +226,7 @@ final class PackedBlock {
         int valueBytes = OperationKind.hasValue(kind) ? (int) number() : 0;
         headerEnd = at + (OperationKind.expires(kind) ? Long.BYTES : 0);
 
-        need(suffixEnd + Varlong.BYTES_MAX + keyBytes);
+        need(suffixEnd + Varint.LONG_BYTES_MAX + keyBytes);
         at = suffixEnd;
         sharedBytes = length();
         suffix = at;

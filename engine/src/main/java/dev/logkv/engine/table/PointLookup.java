@@ -4,7 +4,7 @@ import static dev.logkv.engine.table.LocatorLayout.WIDE;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
@@ -225,8 +225,8 @@ final class PointLookup {
         long base = base(block);
         long entry = base + offset;
         while (true) {
-            long sequence = Varlong.read(file, entry);
-            long operation = entry + Varlong.bytes(sequence);
+            long sequence = Varint.readLong(file, entry);
+            long operation = entry + Varint.bytes(sequence);
             if (!Operation.isOn(file, operation, bucket, key)) {
                 return entry == base + offset ? OTHER_KEY : Table.ABSENT;
             }

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
@@ -108,7 +108,7 @@ public final class TableWriter implements AutoCloseable {
         }
         int headBytes = operation.headBytes(operation.kind());
         long operationBytes = operation.end() - operation.keyOffset() + headBytes;
-        long entryBytes = Varlong.bytes(sequence) + operationBytes;
+        long entryBytes = Varint.bytes(sequence) + operationBytes;
         start(operation.kind(), operation, sequence, entryBytes);
         if (operation.isSeparated()) {
             tally.addReference(
@@ -119,12 +119,12 @@ public final class TableWriter implements AutoCloseable {
         if (entryBytes <= FileOutput.RESERVED_BYTES_MAX) {
             int at = output.reserve((int) entryBytes);
             MemorySegment buffer = output.buffer();
-            long operationAt = Varlong.write(buffer, at, sequence);
+            long operationAt = Varint.write(buffer, at, sequence);
             MemorySegment.copy(operation.bytes(), from, buffer, operationAt, operationBytes);
             output.advance((int) entryBytes);
         } else {
-            int at = output.reserve(Varlong.BYTES_MAX);
-            output.advance((int) Varlong.write(output.buffer(), at, sequence) - at);
+            int at = output.reserve(Varint.LONG_BYTES_MAX);
+            output.advance((int) Varint.write(output.buffer(), at, sequence) - at);
             output.append(operation.bytes(), from, operationBytes);
         }
     }
@@ -169,11 +169,11 @@ public final class TableWriter implements AutoCloseable {
     private void addHead(byte kind, Operation operation, long sequence, long bytesAfterKey)
             throws IOException {
         int bytes = operation.headBytes(kind) + operation.keyBytes();
-        int sequenceBytes = Varlong.bytes(sequence);
+        int sequenceBytes = Varint.bytes(sequence);
         start(kind, operation, sequence, sequenceBytes + bytes + bytesAfterKey);
         int at = output.reserve(sequenceBytes + bytes);
         MemorySegment buffer = output.buffer();
-        operation.writeHead(buffer, Varlong.write(buffer, at, sequence), kind);
+        operation.writeHead(buffer, Varint.write(buffer, at, sequence), kind);
         output.advance(sequenceBytes + bytes);
     }
 

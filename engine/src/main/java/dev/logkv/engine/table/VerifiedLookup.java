@@ -7,7 +7,7 @@ import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.codec.Varlong;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.util.Collections;
@@ -121,12 +121,12 @@ final class VerifiedLookup {
             return Table.UNKNOWN;
         }
         long entry = baseOf(block) + LocatorLayout.offset(place);
-        long headEnd = entry + Varlong.BYTES_MAX + Operation.HEAD_BYTES_MAX;
+        long headEnd = entry + Varint.LONG_BYTES_MAX + Operation.HEAD_BYTES_MAX;
         if (!areIntact(pieceOf(entry), headEnd, buffer)) {
             return Table.UNKNOWN;
         }
-        long sequence = Varlong.read(file, entry);
-        long operation = entry + Varlong.bytes(sequence);
+        long sequence = Varint.readLong(file, entry);
+        long operation = entry + Varint.bytes(sequence);
         long end = Operation.endOf(file, operation);
         if (!areIntact(pieceOf(headEnd - 1) + 1, end, buffer)) {
             return Table.UNKNOWN;

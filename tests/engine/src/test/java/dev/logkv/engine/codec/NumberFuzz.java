@@ -48,15 +48,15 @@ public final class NumberFuzz {
     }
 
     private static void varlong(byte[] input, MemorySegment bytes, int at) {
-        long value = Varlong.readChecked(bytes, at, input.length);
-        if (at + Varlong.BYTES_MAX <= input.length) {
-            require(Varlong.read(bytes, at) >= 0, "a negative number");
+        long value = Varint.readLongChecked(bytes, at, input.length);
+        if (at + Varint.LONG_BYTES_MAX <= input.length) {
+            require(Varint.readLong(bytes, at) >= 0, "a negative number");
         }
         if (value >= 0) {
-            byte[] written = new byte[Varlong.BYTES_MAX];
-            long end = Varlong.write(MemorySegment.ofArray(written), 0, value);
-            require(end == Varlong.bytes(value), "another length");
-            require(value == Varlong.read(bytes, at), "another number");
+            byte[] written = new byte[Varint.LONG_BYTES_MAX];
+            long end = Varint.write(MemorySegment.ofArray(written), 0, value);
+            require(end == Varint.bytes(value), "another length");
+            require(value == Varint.readLong(bytes, at), "another number");
             require(
                     Arrays.equals(written, 0, (int) end, input, at, at + (int) end),
                     "not the shortest form");
