@@ -7,7 +7,6 @@ import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
@@ -20,7 +19,6 @@ import dev.logkv.engine.version.StoredManifest;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -123,8 +121,7 @@ public final class StoredState implements AutoCloseable {
     private void addLog(long nowMillis, LogReach reach) throws IOException {
         LogAnchor anchor = manifest.version().log();
         try (LogFollower follower =
-                LogFollower.open(
-                        directory, manifest.storeId(), anchor, nowMillis, new Unwanted())) {
+                LogFollower.open(directory, manifest.storeId(), anchor, nowMillis, LogSink.NONE)) {
             reach.check(follower.lastNumber());
             List<LogFollower.Part> parts = follower.parts();
             for (LogFollower.Part part : force(parts) ? parts : durable(follower)) {
@@ -212,16 +209,6 @@ public final class StoredState implements AutoCloseable {
             }
             throw e;
         }
-    }
-
-    /** A sink that ignores all records. */
-    private static final class Unwanted implements LogSink {
-
-        @Override
-        public void segment(SegmentHeader header, MemorySegment bytes) {}
-
-        @Override
-        public void record(RecordScanner record) {}
     }
 
     public UUID storeId() {

@@ -9,18 +9,20 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An existing segment file, opened and mapped but not yet validated. It is the input of recovery.
+ * An existing segment file, opened and mapped but not yet validated. It is the input of recovery
+ * and of tailing.
  *
- * @param directory the directory that contains the file
+ * @param files the log that contains the file
  * @param number the segment number in the file name
  * @param file the open file
  * @param bytes the mapping of the whole file
  * @param arena owns the mapping
  */
 public record SegmentImage(
-        Directory directory, long number, StoreFile file, MemorySegment bytes, Arena arena) {
+        LogFiles files, long number, StoreFile file, MemorySegment bytes, Arena arena) {
 
     /** Maximum file size, since memtables use 32-bit offsets. Writers stay below half of it. */
     public static final long BYTES_MAX = 1L << 32;
@@ -39,8 +41,23 @@ public record SegmentImage(
      */
     public static SegmentImage open(Directory directory, long number, boolean writable)
             throws IOException {
-        StoreFile file = directory.open(SegmentFiles.name(number));
-        Arena arena = directory.newArena();
+        return map(
+                LogFiles.of(directory),
+                number,
+                directory.open(SegmentFiles.name(number)),
+                writable);
+    }
+
+    /** Like {@link #open}, but read-only, and returns null if the file does not exist. */
+    public static @Nullable SegmentImage openIfPresent(LogFiles files, long number)
+            throws IOException {
+        StoreFile file = files.open(number);
+        return file == null ? null : map(files, number, file, false);
+    }
+
+    private static SegmentImage map(LogFiles files, long number, StoreFile file, boolean writable)
+            throws IOException {
+        Arena arena = files.newArena();
         try {
             long size = file.size();
             if (size > BYTES_MAX) {
@@ -54,8 +71,7 @@ public record SegmentImage(
             }
             file.read(
                     0, MemorySegment.ofArray(new byte[HEAD_BYTES])); // a fault would read megabytes
-            return new SegmentImage(
-                    directory, number, file, file.map(size, writable, arena), arena);
+            return new SegmentImage(files, number, file, file.map(size, writable, arena), arena);
         } catch (Throwable failure) {
             arena.close();
             file.close();
@@ -70,7 +86,7 @@ public record SegmentImage(
      */
     void load(long from, long to) {
         for (long at = from & -PIECE_BYTES; at < to; at = pieceEnd(at)) {
-            directory.load(name(), bytes, at, pieceEnd(at) - at);
+            files.load(number, bytes, at, pieceEnd(at) - at);
         }
     }
 
@@ -147,7 +163,7 @@ public record SegmentImage(
      */
     public SegmentHeader header() throws IOException {
         try {
-            return SegmentHeader.read(bytes, name(), number);
+            return SegmentHeader.read(bytes, file.name(), number);
         } catch (InternalError e) {
             throw new IOException("cannot read the header of " + name(), e);
         }
@@ -222,7 +238,8 @@ public record SegmentImage(
     }
 
     public void close() throws IOException {
-        arena.close();
-        file.close();
+        try (file) {
+            arena.close();
+        }
     }
 }

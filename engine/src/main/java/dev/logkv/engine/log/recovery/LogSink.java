@@ -10,6 +10,16 @@ import java.lang.foreign.MemorySegment;
  */
 public interface LogSink {
 
+    /** Discards everything, for a caller that only validates a log or needs its end. */
+    LogSink NONE =
+            new LogSink() {
+                @Override
+                public void segment(SegmentHeader header, MemorySegment bytes) {}
+
+                @Override
+                public void record(RecordScanner record) {}
+            };
+
     /**
      * Called at the start of a segment, before its records.
      *

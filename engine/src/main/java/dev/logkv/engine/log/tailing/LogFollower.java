@@ -1,17 +1,14 @@
 package dev.logkv.engine.log.tailing;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileFailure;
-import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.RecoveredLog;
-import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
@@ -29,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays a log that another process may be appending to. It reads up to the current end and can
- * later continue from there. Modifies nothing on disk.
+ * later continue from there. Modifies nothing on disk. It has a {@link LogTailer} for each segment,
+ * and keeps them all mapped, because memtables point into them.
  *
  * <p>A partial record is the end for now: its writer is still writing it or has crashed. If a later
  * record witnesses that it was durable, the log is corrupt; {@link LogInspection} decides that as
@@ -40,22 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogFollower implements AutoCloseable {
 
-    /** Bytes read to find out whether a segment has been started. */
-    private static final int HEAD_BYTES = SegmentHeader.BYTES;
+    /** A segment as the store's readers see it, and the tailer that has read it. */
+    private record Followed(LogTailer tailer, Segment segment) {
+        SegmentHeader header() {
+            return tailer.header();
+        }
 
-    /** A segment and its scanner, which is positioned after the last record read. */
-    private record Followed(
-            RecordScanner scanner, SegmentHeader header, StoreFile file, Segment segment) {
-
-        /** Returns the anchor that the next segment's header must match. */
-        LogAnchor next() {
-            return new LogAnchor(
-                    header.number() + 1,
-                    scanner.nextSequence(),
-                    header.basePosition() + scanner.end(),
-                    header.number(),
-                    scanner.end(),
-                    scanner.lastChecksum());
+        RecordScanner scanner() {
+            return tailer.scanner();
         }
     }
 
@@ -130,9 +120,7 @@ public final class LogFollower implements AutoCloseable {
         scanner.next();
         followed.add(
                 new Followed(
-                        scanner,
-                        header,
-                        image.file(),
+                        new LogTailer(image, header, scanner),
                         Segment.resume(header, image.file(), bytes, image.arena(), scanner)));
     }
 
@@ -149,42 +137,45 @@ public final class LogFollower implements AutoCloseable {
             throw image.lengthIsWrong(header.capacity());
         }
         sink.segment(header, image.bytes());
-        RecordScanner scanner = new RecordScanner(image, header);
+        LogTailer tailer = new LogTailer(image, header);
         lastRecord = 0;
-        scanToEnd(scanner, image.bytes(), header.number());
+        scanToEnd(tailer);
         followed.add(
                 new Followed(
-                        scanner,
-                        header,
-                        image.file(),
+                        tailer,
                         Segment.resume(
-                                header, image.file(), image.bytes(), image.arena(), scanner)));
+                                header,
+                                image.file(),
+                                image.bytes(),
+                                image.arena(),
+                                tailer.scanner())));
     }
 
-    private boolean scanToEnd(RecordScanner scanner, MemorySegment bytes, long number)
-            throws IOException {
+    private boolean scanToEnd(LogTailer tailer) throws IOException {
+        RecordScanner scanner = tailer.scanner();
         long from = scanner.end();
         try {
-            for (long at = from; scanner.next(); at = scanner.end()) {
+            for (long at = from; tailer.next(); at = scanner.end()) {
                 lastRecord = at;
                 sink.record(scanner);
             }
         } finally {
-            checkNotRecycled(bytes, number);
+            checkNotRecycled(tailer);
         }
         return scanner.end() > from;
     }
 
     /** A recycled segment counts as deleted: a later manifest no longer needs it. */
-    private void checkNotRecycled(MemorySegment bytes, long number) throws IOException {
+    private void checkNotRecycled(LogTailer tailer) throws IOException {
         try {
-            if (RecycleGuard.isRecycled(bytes, number)) {
+            if (tailer.isRecycled()) {
                 throw FileFailure.missing(
-                        directory.path().resolve(SegmentFiles.name(number)),
+                        directory.path().resolve(SegmentFiles.name(tailer.number())),
                         "the segment was recycled");
             }
         } catch (InternalError e) {
-            throw new IOException("cannot read the header of " + SegmentFiles.name(number), e);
+            throw new IOException(
+                    "cannot read the header of " + SegmentFiles.name(tailer.number()), e);
         }
     }
 
@@ -202,11 +193,11 @@ public final class LogFollower implements AutoCloseable {
             return false;
         }
         for (Followed one : needed) {
-            if (!one.file().isCurrent()
+            if (!one.tailer().file().isCurrent()
                     || !one.header()
                             .equals(
                                     SegmentHeader.ifIntact(
-                                            one.file(), storeId, one.header().number()))) {
+                                            one.tailer().file(), storeId, one.header().number()))) {
                 return false;
             }
         }
@@ -247,7 +238,7 @@ public final class LogFollower implements AutoCloseable {
     /** A file that is overwritten in place, as by {@code cp}, keeps its identity. */
     private boolean hasLastRecord(Followed last) throws IOException {
         MemorySegment head = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);
-        last.file().read(lastRecord, head);
+        last.tailer().file().read(lastRecord, head);
         return head.get(Layouts.U32, RecordFormat.CHECKSUM) == last.scanner().lastChecksum();
     }
 
@@ -258,13 +249,11 @@ public final class LogFollower implements AutoCloseable {
      * @throws LogKVException.Corruption as for {@link #open}
      */
     public boolean readOn() throws IOException {
+        if (isUnbegun) {
+            return false;
+        }
         boolean found = readLast();
-        while (!isUnbegun && isBegun(followed.getLast().header().number() + 1)) {
-            found |= readLast(); // final once the next segment has been started
-            Followed last = followed.getLast();
-            if (!addNext(last)) {
-                break;
-            }
+        while (addNext(followed.getLast().tailer())) {
             found = true;
         }
         return found;
@@ -272,32 +261,29 @@ public final class LogFollower implements AutoCloseable {
 
     private boolean readLast() throws IOException {
         Followed last = followed.getLast();
+        last.tailer().setFollowing(null); // a recovery may have replaced that segment
         VarHandle.fullFence(); // order the scan after the read that showed more data
-        boolean found =
-                !isUnbegun
-                        && scanToEnd(
-                                last.scanner(), last.segment().bytes(), last.header().number());
+        boolean found = scanToEnd(last.tailer());
         if (found) {
             last.segment().follow(last.scanner());
         }
         return found;
     }
 
-    private boolean isBegun(long number) throws IOException {
-        MemorySegment head = MemorySegment.ofArray(new byte[HEAD_BYTES]);
-        try (StoreFile file = directory.openIfPresent(SegmentFiles.name(number))) {
-            return file != null && file.read(0, head) == HEAD_BYTES && Envelope.isIntact(head);
+    /**
+     * Adds and reads the next segment, unless there is none, or a bulk load or a torn tail comes
+     * first.
+     */
+    private boolean addNext(LogTailer last) throws IOException {
+        if (last.following() == null) {
+            return false;
         }
-    }
-
-    /** Adds the next segment. Returns false if a bulk load or a torn tail comes before it. */
-    private boolean addNext(Followed last) throws IOException {
-        SegmentImage image = SegmentImage.open(directory, last.header().number() + 1, false);
+        SegmentImage image = SegmentImage.open(directory, last.number() + 1, false);
         boolean isAdded = false;
         try {
             boolean isAfterLoad = image.header().isAfterLoad(); // the manifest has the anchor
             if (!isAfterLoad && image.header().previousBytes() <= last.scanner().end()) {
-                add(image, last.next());
+                add(image, last.end());
                 isAdded = true;
             }
             return isAdded;
@@ -329,27 +315,17 @@ public final class LogFollower implements AutoCloseable {
         RecordScanner scanner = last.scanner();
         return isUnbegun
                 || !scanner.stoppedAtBlank()
-                || isBegun(last.header().number() + 1)
+                || last.tailer().following() != null
                 || (!scanner.isZeroToLimit() && scanner.isFollowed());
     }
 
     private LogKVException.@Nullable Corruption inspect() throws IOException {
         try (StoredLog log = StoredLog.open(directory, anchor.number())) {
-            log.inspect(storeId, anchor, new Unwanted());
+            log.inspect(storeId, anchor, LogSink.NONE);
             return null;
         } catch (LogKVException.Corruption e) {
             return e;
         }
-    }
-
-    /** A sink that discards everything, for validation only. */
-    private static final class Unwanted implements LogSink {
-
-        @Override
-        public void segment(SegmentHeader header, MemorySegment bytes) {}
-
-        @Override
-        public void record(RecordScanner record) {}
     }
 
     /** Returns the segments, oldest first. Each stays open until it is closed. */

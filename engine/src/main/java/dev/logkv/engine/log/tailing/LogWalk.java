@@ -6,17 +6,14 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordScanner;
-import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.SegmentImage;
 import dev.logkv.engine.log.retention.LogGap;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
@@ -24,32 +21,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over the records of a log that may still be growing. It crosses segment boundaries and
- * checks the links between segments, but ignores durability. Not thread-safe; engine threads only.
+ * A cursor over the records of a log that may still be growing. It moves a {@link LogTailer} from
+ * segment to segment, checks the links between them and releases each one that it leaves. It
+ * ignores durability. Not thread-safe; engine threads only.
  */
 final class LogWalk implements AutoCloseable {
 
-    /** A mapped segment. Its file stays open, to detect a replacement. */
-    private record Opened(
-            SegmentHeader header,
-            MemorySegment bytes,
-            Arena arena,
-            RecordScanner scanner,
-            StoreFile file) {
-
-        void close() throws IOException {
-            try (file) {
-                arena.close();
-            }
-        }
-    }
-
     private final LogFiles files;
     private final UUID storeId;
-    private Opened opened;
-
-    /** The next segment's header, once it has been seen. */
-    private @Nullable SegmentHeader following;
+    private LogTailer tailer;
 
     /** Whether the checksum of the record before the current position is known. */
     private boolean isChained;
@@ -66,19 +46,19 @@ final class LogWalk implements AutoCloseable {
     LogWalk(LogFiles files, UUID storeId, LogPosition from) throws IOException {
         this.files = files;
         this.storeId = storeId;
-        this.opened = open(from);
+        this.tailer = open(from);
     }
 
     /** Opens the segment of a position, or a later one if only deleted marks are in between. */
-    private Opened open(LogPosition from) throws IOException {
+    private LogTailer open(LogPosition from) throws IOException {
         while (true) {
-            Opened segment = open(from.segment());
+            LogTailer segment = open(from.segment());
             if (segment != null) {
                 segment.scanner().moveTo(from.offset(), from.nextSequence());
                 return segment;
             }
             long later = LogGap.resume(files, from).segment();
-            Opened next = later == from.segment() ? null : open(later);
+            LogTailer next = later == from.segment() ? null : open(later);
             if (next != null) {
                 return next;
             } // The file was deleted just now; retry.
@@ -86,66 +66,39 @@ final class LogWalk implements AutoCloseable {
     }
 
     /** Opens a segment, or returns null if there is no such file. */
-    private @Nullable Opened open(long number) throws IOException {
-        StoreFile file = files.open(number);
-        if (file == null) {
+    private @Nullable LogTailer open(long number) throws IOException {
+        SegmentImage image = SegmentImage.openIfPresent(files, number);
+        if (image == null) {
             return null;
         }
         try {
-            return map(number, file);
-        } catch (Throwable failure) {
-            Cleanup.after(failure, file::close);
-            throw failure;
-        }
-    }
-
-    private Opened map(long number, StoreFile file) throws IOException {
-        Arena arena = files.newArena();
-        try {
-            MemorySegment bytes = file.map(file.size(), false, arena);
-            load(number, bytes, 0, SegmentHeader.BYTES);
-            SegmentHeader header = SegmentHeader.read(bytes, file.name(), number);
+            SegmentHeader header = image.header();
             if (!header.storeId().equals(storeId)) {
                 throw new LogKVException.Corruption(
-                        file.name(), 16, "it belongs to another store, " + header.storeId());
+                        image.file().name(),
+                        16,
+                        "it belongs to another store, " + header.storeId());
             }
-            return new Opened(header, bytes, arena, scanner(header, bytes), file);
-        } catch (InternalError e) {
-            arena.close();
-            throw new IOException("cannot read the header of " + SegmentFiles.name(number), e);
+            return new LogTailer(image, header);
         } catch (Throwable failure) {
-            arena.close();
+            Cleanup.after(failure, image::close);
             throw failure;
-        }
-    }
-
-    private RecordScanner scanner(SegmentHeader header, MemorySegment bytes) {
-        return new RecordScanner(
-                bytes, (from, to) -> load(header.number(), bytes, from, to), header);
-    }
-
-    private void load(long number, MemorySegment bytes, long from, long to) {
-        for (long at = from & -SegmentImage.PIECE_BYTES; at < to; ) {
-            long end = SegmentImage.pieceEnd(at, bytes.byteSize());
-            files.load(number, bytes, at, end - at);
-            at = end;
         }
     }
 
     /** Moves to another position. */
     void moveTo(LogPosition position) throws IOException {
         if (position.segment() == number()) {
-            opened.scanner().moveTo(position.offset(), position.nextSequence());
+            tailer.scanner().moveTo(position.offset(), position.nextSequence());
         } else {
             replace(open(position));
         }
         isChained = false;
     }
 
-    private void replace(Opened next) throws IOException {
-        Opened previous = opened;
-        opened = next;
-        following = null;
+    private void replace(LogTailer next) throws IOException {
+        LogTailer previous = tailer;
+        tailer = next;
         isChained = false;
         isDeleted = false;
         stamp = LogStamp.UNKNOWN;
@@ -162,8 +115,8 @@ final class LogWalk implements AutoCloseable {
      */
     boolean refresh(long knownPosition) throws IOException {
         try {
-            if (opened.file().isCurrent()) {
-                if (!stamp.isIn(opened.bytes())) {
+            if (tailer.file().isCurrent()) {
+                if (!stamp.isIn(tailer.bytes())) {
                     throw LogGap.ofReplaced(position());
                 }
                 return false;
@@ -171,7 +124,7 @@ final class LogWalk implements AutoCloseable {
             SegmentHeader present = files.header(number());
             if (present == null) {
                 leaveDeleted();
-            } else if (present.equals(opened.header())) {
+            } else if (present.equals(tailer.header())) {
                 remap(knownPosition);
             } else {
                 throw LogGap.ofReplaced(position());
@@ -183,10 +136,10 @@ final class LogWalk implements AutoCloseable {
     }
 
     private void remap(long knownPosition) throws IOException {
-        Opened next = open(position());
+        LogTailer next = open(position());
         try {
-            long known = Math.max(record().end(), knownPosition - opened.header().basePosition());
-            if (!MappedReads.settled(() -> startsAlike(opened.bytes(), next.bytes(), known))) {
+            long known = Math.max(record().end(), knownPosition - tailer.header().basePosition());
+            if (!MappedReads.settled(() -> startsAlike(tailer.bytes(), next.bytes(), known))) {
                 throw LogGap.ofReplaced(position());
             }
         } catch (Throwable failure) {
@@ -221,8 +174,8 @@ final class LogWalk implements AutoCloseable {
         SegmentHeader next = files.header(number() + 1);
         if (next != null
                 && next.firstSequence() > record().nextSequence()
-                && (isDeleted ? next.equals(following) : leadsTo(next))) {
-            following = next;
+                && (isDeleted ? next.equals(tailer.following()) : leadsTo(next))) {
+            tailer.setFollowing(next);
             isDeleted = true;
         } else {
             replace(open(position()));
@@ -230,7 +183,7 @@ final class LogWalk implements AutoCloseable {
     }
 
     private boolean leadsTo(SegmentHeader next) throws IOException {
-        RecordScanner rest = scanner(opened.header(), opened.bytes());
+        RecordScanner rest = tailer.rescan();
         rest.moveTo(record().end(), record().nextSequence());
         boolean isLinked = !isChained || record().lastChecksum() == next.previousChecksum();
         while (rest.next()) {
@@ -241,28 +194,27 @@ final class LogWalk implements AutoCloseable {
 
     /** Returns the log position where this segment ends if a flush has deleted it, otherwise 0. */
     long flushedPosition() {
-        return isDeleted ? requireNonNull(following).basePosition() : 0;
+        return isDeleted ? requireNonNull(tailer.following()).basePosition() : 0;
     }
 
     /** Maps the segment of another walk again if this one has a different file for it. */
     void useFileOf(LogWalk other) throws IOException {
         if (number() == other.number()
-                && !opened.file().isCurrent()
-                && other.opened.file().isCurrent()) {
+                && !tailer.file().isCurrent()
+                && other.tailer.file().isCurrent()) {
             replace(open(other.position()));
         }
     }
 
-    /** Returns whether the file is being recycled. The writer overwrites its header first. */
+    /** Returns whether the file is being recycled. */
     boolean isRecycled() {
-        return RecycleGuard.isRecycled(opened.bytes(), number());
+        return tailer.isRecycled();
     }
 
     /** Returns the stamp of the current position; scans the segment if no batch of it was read. */
     int stamp() throws IOException {
         if (stamp.offset() == 0) {
-            SegmentHeader header = opened.header();
-            stamp = LogStamp.find(header, scanner(header, opened.bytes()), position());
+            stamp = LogStamp.find(tailer.header(), tailer.rescan(), position());
         }
         return stamp.value();
     }
@@ -276,16 +228,17 @@ final class LogWalk implements AutoCloseable {
      * @throws LogKVException.Corruption if a sealed segment ends too early
      */
     boolean next() throws IOException {
-        while (!opened.scanner().next()) {
+        while (!tailer.next()) {
+            SegmentHeader following = tailer.following();
             if (following != null) {
                 checkEnd(following);
                 if (following.isAfterLoad()) {
                     return false;
                 }
                 enter(following);
-            } else if (!findFollowing()) {
+            } else if (!passGap()) {
                 return false;
-            } // All of this segment's records were written before that header, so scan again.
+            }
         }
         isChained = true;
         if (record().operations() > 0) {
@@ -294,12 +247,14 @@ final class LogWalk implements AutoCloseable {
         return true;
     }
 
-    /** Finds the next header, or steps over deleted empty segments; false if the log ends here. */
-    private boolean findFollowing() throws IOException {
+    /** Steps over deleted empty segments to a later one. Returns false if the log ends here. */
+    private boolean passGap() throws IOException {
         List<Long> numbers = files.numbers();
-        following = files.header(number() + 1);
-        if (following != null || numbers.isEmpty() || numbers.getLast() <= number() + 1) {
-            return following != null;
+        if (numbers.isEmpty() || numbers.getLast() <= number() + 1) {
+            return false;
+        }
+        if (tailer.findFollowing()) {
+            return true; // it was started just now, and so is no gap
         }
         LogPosition later = LogGap.resume(files, position());
         if (later.segment() == number()) {
@@ -313,33 +268,34 @@ final class LogWalk implements AutoCloseable {
      * Returns whether the cursor has read all records before a bulk load, which is not in the log.
      */
     boolean isBeforeLoad() {
+        SegmentHeader following = tailer.following();
         return following != null
                 && following.isAfterLoad()
-                && following.previousBytes() == opened.scanner().end();
+                && following.previousBytes() == tailer.scanner().end();
     }
 
     /** Returns the sequence number that all entries of the upcoming bulk load share. */
     long loadedSequence() {
-        return requireNonNull(following).firstSequence() - 1;
+        return requireNonNull(tailer.following()).firstSequence() - 1;
     }
 
     /** Returns the last segment before the upcoming bulk load. */
     long segmentBeforeLoad() {
-        return requireNonNull(following).number() - 1;
+        return requireNonNull(tailer.following()).number() - 1;
     }
 
     /** Returns the time of the upcoming bulk load, in milliseconds since the epoch. */
     long loadedMillis() {
-        return requireNonNull(following).createdMillis();
+        return requireNonNull(tailer.following()).createdMillis();
     }
 
     /** Moves past the bulk load. */
     void passLoad() throws IOException {
-        enter(requireNonNull(following));
+        enter(requireNonNull(tailer.following()));
     }
 
     private void checkEnd(SegmentHeader next) throws IOException {
-        RecordScanner end = opened.scanner();
+        RecordScanner end = tailer.scanner();
         if (end.end() != next.previousBytes()) {
             throw damage(
                     "%s, but the next segment's header says that this one ends at offset %s"
@@ -358,7 +314,7 @@ final class LogWalk implements AutoCloseable {
     }
 
     private void enter(SegmentHeader next) throws IOException {
-        Opened segment = open(next.number());
+        LogTailer segment = open(next.number());
         if (segment == null) {
             segment = open(LogPosition.at(next)); // it may have been empty
         } else if (!segment.header().equals(next)) {
@@ -371,7 +327,7 @@ final class LogWalk implements AutoCloseable {
 
     /** Reports invalid bytes at the current position, like the method below. */
     IOException damage(String reason) throws IOException {
-        return damage(SegmentFiles.name(number()), opened.scanner().end(), reason);
+        return damage(SegmentFiles.name(number()), tailer.scanner().end(), reason);
     }
 
     /**
@@ -388,38 +344,38 @@ final class LogWalk implements AutoCloseable {
 
     /** Returns whether a record witnesses that the bytes at the current position were durable. */
     boolean isKnownDurable() throws IOException {
-        return opened.scanner().durablePositionAnywhere(endPosition()) > endPosition();
+        return tailer.scanner().durablePositionAnywhere(endPosition()) > endPosition();
     }
 
     /** Returns the number of the current segment. */
     long number() {
-        return opened.header().number();
+        return tailer.number();
     }
 
     /** Returns the current position: the end of the last record. */
     LogPosition position() {
-        return new LogPosition(number(), record().end(), record().nextSequence());
+        return tailer.position();
     }
 
     /** Returns the current position as a byte position in the whole log. */
     long endPosition() {
-        return opened.header().basePosition() + record().end();
+        return tailer.endPosition();
     }
 
     /**
      * Returns the current segment's mapping, which is valid until the cursor leaves the segment.
      */
     MemorySegment bytes() {
-        return opened.bytes();
+        return tailer.bytes();
     }
 
     /** Returns the scanner, positioned at the current record. */
     RecordScanner record() {
-        return opened.scanner();
+        return tailer.scanner();
     }
 
     @Override
     public void close() throws IOException {
-        opened.close();
+        tailer.close();
     }
 }

@@ -117,9 +117,13 @@ public final class SegmentFuzz {
         try (FuzzFiles files = FuzzFiles.of(SegmentFiles.name(1), first);
                 StoreFile file = files.directory().open(SegmentFiles.name(1))) {
             List<SegmentImage> images = new ArrayList<>();
-            images.add(new SegmentImage(files.directory(), 1, file, copy(first, arena), arena));
+            images.add(
+                    new SegmentImage(
+                            LogFiles.of(files.directory()), 1, file, copy(first, arena), arena));
             if (rest.length > 0) {
-                images.add(new SegmentImage(files.directory(), 2, file, copy(rest, arena), arena));
+                images.add(
+                        new SegmentImage(
+                                LogFiles.of(files.directory()), 2, file, copy(rest, arena), arena));
             }
             return images;
         }
